@@ -57,6 +57,8 @@
               <includes>
                 <include>**/FreshZooKeeper*</include>
                 <include>**/TestZooKeeper*</include>
+                <include>io/sandrift/load/AtLimit.class</include>
+                <include>io/sandrift/load/Longest.class</include>
                 <include>io/sandrift/load/Ports.class</include>
                 <include>io/sandrift/load/sample/Samples.class</include>
                 <include>io/sandrift/load/Program.class</include>

@@ -167,6 +167,8 @@ public final class DiskFindings {
             .find(lineage.id())
             .map(its -> its.bytesByPartition(lineage.layout()))
             .orElse(new long[0]);
+    boolean hasClones =
+        lineage.lineage().branches().stream().filter(branch -> branch.volume() != null).count() > 1;
     String words = "partition %d of volume '%s' outgrows disk %s, of whose %s it takes %s. %s";
     return IntStream.range(0, bytes.length)
         .filter(p -> bytes[p] > LargePartitions.maxBytes(capacity))
@@ -180,7 +182,7 @@ public final class DiskFindings {
                     name,
                     new ByteSize(capacity),
                     new ByteSize(bytes[p]),
-                    LargePartitions.advice(lineage.spec(), bytes[p], capacity)))
+                    LargePartitions.advice(lineage.spec(), hasClones, bytes[p], capacity)))
         .map(summary -> new Finding(AlertType.STORE_FILLING, summary));
   }
 

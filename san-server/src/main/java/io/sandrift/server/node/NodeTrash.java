@@ -11,6 +11,7 @@ import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
@@ -61,7 +62,16 @@ final class NodeTrash {
 
   private static DiskFill fill(Disk disk) {
     return new DiskFill(
-        disk::usage, disk.store()::allocatedBytes, disk.store()::hasRefusedSpaceWithin);
+        () -> usageOfBytes(disk),
+        disk.store()::allocatedBytes,
+        disk.store()::hasRefusedSpaceWithin);
+  }
+
+  /** Scarce slots purge nothing, since the trash may have only slots of another size. */
+  private static StoreUsage usageOfBytes(Disk disk) {
+    StoreUsage usage = disk.usage();
+    return new StoreUsage(
+        usage.capacity() + disk.store().bytesWithoutSlots(), usage.allocated(), usage.reclaiming());
   }
 
   /** Any server with data may be the only one that knows of a restore. */

@@ -267,6 +267,11 @@ public final class ExtentStore implements AutoCloseable {
     return space.usage();
   }
 
+  /** By how much scarce slots have lowered the capacity in the last {@link #usage}. */
+  public long bytesWithoutSlots() {
+    return space.bytesWithoutSlots();
+  }
+
   /** As {@link #usage}, but with no more capacity than the disk has, whatever was set. */
   public StoreUsage usageOnDisk() throws IOException {
     StoreUsage usage = usage();

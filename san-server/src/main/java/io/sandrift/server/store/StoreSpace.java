@@ -42,6 +42,7 @@ final class StoreSpace {
 
   private final FormatChange allowHighSlots;
   private volatile boolean areHighSlotsAllowed;
+  private volatile long bytesWithoutSlots;
   private final FileLayer layer;
   private final Path directory;
   private final StoreOptions options;
@@ -101,7 +102,13 @@ final class StoreSpace {
       capacity =
           used + reclaiming + Math.max(0, layer.usableBytes(directory) - options.reserveBytes());
     }
-    return limitedBySlots(new StoreUsage(capacity, used, reclaiming));
+    StoreUsage limited = limitedBySlots(new StoreUsage(capacity, used, reclaiming));
+    bytesWithoutSlots = capacity - limited.capacity();
+    return limited;
+  }
+
+  long bytesWithoutSlots() {
+    return bytesWithoutSlots;
   }
 
   /**

@@ -1,10 +1,8 @@
 package io.sandrift.deploy.devices;
 
-import io.sandrift.deploy.linux.Host;
 import io.sandrift.server.disks.DeviceStack;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +18,12 @@ import java.util.Optional;
 public record DiskGrowth(DiskPrograms tools, BootFiles files) {
   /** ext4 writes the metadata of all new block groups. */
   private static final Duration TIMEOUT = Duration.ofHours(1);
+
+  private static final long MIB = 1 << 20;
+  private static final long SYSFS_SECTOR_BYTES = 512;
+
+  /** An MBR can't describe more. */
+  private static final long MBR_SECTORS = 1L << 32;
 
   /** Makes Linux read the drive's size again. Virtio and NVMe report a new size by themselves. */
   public void rescan(DeviceStack stack) throws IOException {
@@ -39,7 +43,7 @@ public record DiskGrowth(DiskPrograms tools, BootFiles files) {
     String device = "";
     for (DeviceStack.Layer layer : stack.layers()) {
       if (layer.canGrow() && layer.kind() == DeviceStack.Kind.PARTITION) {
-        growPartition(device, layer.attribute("partition"));
+        growPartition(stack.layers().get(0), layer);
       } else if (layer.canGrow() && layer.kind() == DeviceStack.Kind.LUKS) {
         growMapping(layer.attribute("dm/name"));
       }
@@ -52,21 +56,35 @@ public record DiskGrowth(DiskPrograms tools, BootFiles files) {
             : List.of("resize2fs", device));
   }
 
-  private void growPartition(String drive, String number) throws IOException {
-    if (!tools.succeeds("growpart", "--help")) {
+  /**
+   * Makes its size a whole number of MiB, in one write of the table. LUKS with sectors of 4 KiB
+   * doesn't unlock on a partition that ends at a GPT's last usable sector.
+   */
+  private void growPartition(DeviceStack.Layer drive, DeviceStack.Layer partition)
+      throws IOException {
+    if (!tools.succeeds("sfdisk", "--version")) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "growpart is missing; install cloud-guest-utils, or cloud-utils-growpart on Red Hat's systems");
+          "sfdisk is missing; install fdisk, or util-linux on Red Hat's systems");
     }
-    Host.Result result = tools.attempt(TIMEOUT, List.of("growpart", drive, number));
-    // An MBR, for one, can't describe more than 2 TiB.
-    if (result.exitCode() != 0 && !result.output().startsWith("NOCHANGE")) {
-      throw new IOException(
-          "'growpart %s %s' has failed: %s"
-              .formatted(
-                  drive,
-                  number,
-                  ControlCharacters.escapeLine((result.output() + result.errors()).strip())));
+    long sectorBytes = Long.parseLong(drive.attribute("queue/logical_block_size"));
+    long bytes = partition.possibleBytes();
+    if (tools.run("sfdisk", "--dump", drive.device()).contains("label: dos")) {
+      long startBytes = Long.parseLong(partition.attribute("start")) * SYSFS_SECTOR_BYTES;
+      bytes = Math.min(bytes, MBR_SECTORS * sectorBytes - startBytes);
+    }
+    // The last MiB stays free for the backup of a GPT.
+    bytes = (bytes / MIB - 1) * MIB;
+    if (bytes > partition.sizeBytes()) {
+      String number = partition.attribute("partition");
+      tools.run(
+          "sh",
+          "-c",
+          "echo \",$0\" | sfdisk --quiet --no-reread --no-tell-kernel -N \"$1\" \"$2\"",
+          Long.toString(bytes / sectorBytes),
+          number,
+          drive.device());
+      tools.run("partx", "--update", "--nr", number, drive.device());
     }
   }
 

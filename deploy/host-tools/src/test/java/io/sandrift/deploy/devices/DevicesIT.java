@@ -107,7 +107,7 @@ class DevicesIT {
   @ParameterizedTest
   @CsvSource({"gpt, 1, false", "gpt, 2, true", "dos, 2, true"})
   void onlyTheLastPartitionGrows(String table, int number, boolean grows) throws IOException {
-    Program.GROWPART.require();
+    Program.FDISK.require();
     machine.run("truncate", "--size=700M", directory.resolve("image0").toString());
     machine.run("losetup", "--set-capacity", device);
     Path script = Files.writeString(directory.resolve("table"), "label: " + table + "\n,320M\n,\n");
@@ -126,6 +126,7 @@ class DevicesIT {
 
       assertThat(stackAt(mount).fileSystemBytes() > 600 << 20).isEqualTo(grows);
       assertThat(stackAt(mount).hasUnusedSpace()).isFalse();
+      assertThat(stackAt(mount).top().sizeBytes() % 4096).as("the rest of a LUKS sector").isZero();
     } finally {
       machine.stop();
       machine.run("partx", "--delete", device);

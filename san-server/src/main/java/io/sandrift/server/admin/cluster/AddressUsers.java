@@ -63,6 +63,11 @@ public record AddressUsers(
                 stayingUrls.isEmpty()
                     ? ""
                     : " The cluster answers at " + stayingUrls.get(0) + "."));
+    if (pairs.stream().anyMatch(pair -> pair.knownAs().contains(ownUrl))) {
+      notes.add(
+          "Paired sites change to the other servers by themselves. If a firewall admits them only to %s, admit them to another server, or the mirrors stop."
+              .formatted(server));
+    }
     if (!hasSharedAdmin) {
       notes.add(
           "Hosts that were attached with a token know up to three admin addresses. Repeat 'sandrift host attach VOLUME' on each while one of those still answers; later, it needs a new token.");

@@ -59,6 +59,11 @@ public final class LinkClient {
     return endpoint.equals(other) && secret.equals(otherSecret);
   }
 
+  /** The address that has answered last, unless a later call has failed there. */
+  String preferredAddress() {
+    return endpoint.addresses().get(preferred.get());
+  }
+
   /** The time of the quickest call so far. */
   public Duration roundTrip() {
     return Duration.ofNanos(roundTripNanos.get());

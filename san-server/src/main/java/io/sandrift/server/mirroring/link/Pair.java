@@ -103,8 +103,9 @@ public record Pair(
    * those that the site no longer names are dropped.
    *
    * @param told null if that site has told none
+   * @param answering the address in use, which stays: it may be forwarded to another server
    */
-  Pair afterAnswer(Messages.@Nullable Addresses told) {
+  Pair afterAnswer(Messages.@Nullable Addresses told, String answering) {
     if (told == null) {
       return with(endpoint.addresses(), announced, List.of());
     }
@@ -114,7 +115,11 @@ public record Pair(
         current,
         Stream.concat(
             endpoint.addresses().stream()
-                .filter(each -> current.contains(each) || !announced.contains(each)),
+                .filter(
+                    each ->
+                        each.equals(answering)
+                            || current.contains(each)
+                            || !announced.contains(each)),
             current.stream()));
   }
 

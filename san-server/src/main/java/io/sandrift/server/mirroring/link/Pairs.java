@@ -301,7 +301,8 @@ public final class Pairs implements AutoCloseable {
 
   /** See {@link Pair#afterAnswer}. */
   public void noteAnswer(Pair pair, Messages.@Nullable Addresses told) {
-    follow(pair, its -> its.afterAnswer(told));
+    String answering = link(pair.name()).preferredAddress();
+    follow(pair, its -> its.afterAnswer(told, answering));
   }
 
   /** See {@link Pair#afterRequest}. */

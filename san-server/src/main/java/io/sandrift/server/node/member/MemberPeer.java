@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import javax.security.sasl.SaslException;
 import org.apache.jute.OutputArchive;
@@ -87,12 +88,19 @@ final class MemberPeer extends QuorumPeer {
    * again and again, and so be many times as large as the whole catalog.
    */
   private boolean isSnapshotSmaller(long membersLastZxid) {
-    long replayBytes =
-        getZkDb().getCommittedLog().stream()
-            .filter(change -> change.getZxid() > membersLastZxid)
-            .mapToLong(change -> bytesOf(change.getQuorumPacket()))
-            .sum();
-    return replayBytes > maxReplayBytes();
+    // ZooKeeper takes this lock before the database's monitor. The other order would deadlock.
+    Lock lock = getZkDb().getLogLock().readLock();
+    lock.lock();
+    try {
+      long replayBytes =
+          getZkDb().getCommittedLog().stream()
+              .filter(change -> change.getZxid() > membersLastZxid)
+              .mapToLong(change -> bytesOf(change.getQuorumPacket()))
+              .sum();
+      return replayBytes > maxReplayBytes();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private long maxReplayBytes() {

@@ -163,7 +163,7 @@ public final class DiskClasses implements AutoCloseable {
                 volume.name(),
                 new ByteSize(bytes),
                 size.formatted(new ByteSize(disk)),
-                LargePartitions.advice(volume, 0, disk)));
+                LargePartitions.advice(volume, false, 0, disk)));
   }
 
   /**

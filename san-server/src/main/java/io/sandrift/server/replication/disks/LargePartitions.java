@@ -38,14 +38,23 @@ public final class LargePartitions {
    * What to do about partitions that outgrow disks of this size.
    *
    * @param partitionBytes what one stores now, with snapshots and clones
+   * @param hasClones whether the data may be those of any of several related volumes
    */
-  public static String advice(LineageSpec volume, long partitionBytes, long diskBytes) {
+  public static String advice(
+      LineageSpec volume, boolean hasClones, long partitionBytes, long diskBytes) {
     long storedBytes = partitionBytes * volume.partitions();
     int partitions =
         FixedProperties.partitionsFor(
             Math.max(volume.sizeBytes(), storedBytes), maxBytes(diskBytes) / 2);
     String advice =
         "A partition can't span disks, so a rebuild may find no place for it. Add larger disks";
+    if (hasClones) {
+      return advice
+          + ". Its snapshots and linked clones share its partitions, so it also helps to delete some,"
+          + " or to replace each large clone by an independent copy: first stop the clone's hosts,"
+          + " since later writes aren't copied; run 'sandrift volume create NEW --from CLONE"
+          + " --independent'; start the hosts on NEW; and delete the clone";
+    }
     if (partitions > volume.partitions()) {
       advice +=
           (", or change to a copy with more partitions: first stop the volume's hosts, since later"
@@ -55,9 +64,7 @@ public final class LargePartitions {
               .formatted(volume.name(), partitions);
     }
     return storedBytes > volume.sizeBytes()
-        ? advice
-            + ". Its snapshots and linked clones share its partitions, so it also helps to delete"
-            + " some, or to replace large clones by independent copies while their hosts are stopped"
+        ? advice + ". Its snapshots share its partitions, so it also helps to delete some"
         : advice;
   }
 
@@ -81,7 +88,7 @@ public final class LargePartitions {
     long smallBytes = 0;
     for (Map.Entry<VolumeId, Long> each : stored.entrySet()) {
       KnownLineage lineage = lineages.find(each.getKey()).orElse(null);
-      if (lineage == null || lineage.spec().replicas() == 1 || lineage.spec().isInTrash()) {
+      if (lineage == null || !isRebuilt(lineage.spec(), others.size())) {
         continue;
       }
       long bytes = each.getValue();
@@ -94,6 +101,11 @@ public final class LargePartitions {
       }
     }
     return new RebuildMargin(large, smallBytes, others).percent();
+  }
+
+  /** Not if the only copy is lost, or if every other server has one already. */
+  private static boolean isRebuilt(LineageSpec volume, int otherServers) {
+    return volume.replicas() > 1 && volume.replicas() <= otherServers && !volume.isInTrash();
   }
 
   private static List<PartitionState> entriesAt(ServerId server, KnownLineage lineage) {

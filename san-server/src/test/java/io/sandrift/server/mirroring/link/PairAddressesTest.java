@@ -17,28 +17,35 @@ class PairAddressesTest {
 
   @Test
   void newServersAreAddedAndFormerOnesDropped() {
-    Pair pair = pairAt(A).afterAnswer(told(A, B)).afterAnswer(told(B, C));
+    Pair pair = pairAt(A).afterAnswer(told(A, B), A).afterAnswer(told(B, C), B);
 
     assertThat(pair.endpoint().addresses()).containsExactly(B, C);
   }
 
   @Test
+  void aFormerServersAddressStaysWhileItIsForwardedToAnother() {
+    Pair pair = pairAt(A).afterAnswer(told(A, B), A).afterAnswer(told(B), A);
+
+    assertThat(pair.endpoint().addresses()).containsExactly(A, B);
+  }
+
+  @Test
   void aSiteBehindNatIsNeverCalledAtItsOwnAddresses() {
-    Pair pair = failing(pairAt(NAT).afterAnswer(told(A, B))).afterRequest(told(C));
+    Pair pair = failing(pairAt(NAT).afterAnswer(told(A, B), NAT)).afterRequest(told(C));
 
     assertThat(pair.endpoint().addresses()).containsExactly(NAT);
   }
 
   @Test
   void aGivenAddressOutlastsTheServersBesideIt() {
-    Pair pair = pairAt(NAT, A).afterAnswer(told(A)).afterAnswer(told(B));
+    Pair pair = pairAt(NAT, A).afterAnswer(told(A), NAT).afterAnswer(told(B), NAT);
 
     assertThat(pair.endpoint().addresses()).containsExactly(NAT, B);
   }
 
   @Test
   void aRequestRepairsALinkWhoseServersAreAllGone() {
-    Pair pair = failing(pairAt(A).afterAnswer(told(A))).afterRequest(told(C));
+    Pair pair = failing(pairAt(A).afterAnswer(told(A), NAT)).afterRequest(told(C));
 
     assertThat(pair.endpoint().addresses()).containsExactly(C, A);
   }
@@ -53,7 +60,8 @@ class PairAddressesTest {
                     "http://127.0.0.1:8480",
                     "https://localhost:8480",
                     "http://192.0.2.12:8480",
-                    "x"));
+                    "x"),
+                NAT);
 
     assertThat(pair.endpoint().addresses()).containsExactly(A);
   }
@@ -65,17 +73,17 @@ class PairAddressesTest {
             .mapToObj(n -> "https://192.0.2." + n + ":8480")
             .toArray(String[]::new);
 
-    Pair pair = pairAt(NAT, A).afterAnswer(told(all));
+    Pair pair = pairAt(NAT, A).afterAnswer(told(all), NAT);
 
     assertThat(pair.endpoint().addresses()).hasSize(Endpoint.MAX_ADDRESSES).startsWith(NAT, A, B);
   }
 
   @Test
   void aSiteThatGoesBackToAnOlderReleaseKeepsItsAddressesButConfirmsNothing() {
-    Pair pair = pairAt(A).afterAnswer(new Messages.Addresses(List.of(A, B), List.of(C)));
+    Pair pair = pairAt(A).afterAnswer(new Messages.Addresses(List.of(A, B), List.of(C)), NAT);
     assertThat(pair.knownAs()).containsExactly(C);
 
-    Pair later = pair.afterAnswer(null);
+    Pair later = pair.afterAnswer(null, NAT);
 
     assertThat(later.endpoint()).isEqualTo(pair.endpoint());
     assertThat(later.knownAs()).isEmpty();
