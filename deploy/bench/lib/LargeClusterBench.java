@@ -10,7 +10,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.InitialPlacement;
@@ -139,7 +139,7 @@ public final class LargeClusterBench {
   private void runOrdinaryEvents(SimulatedServer last, List<Placed> held) throws Exception {
     row(
         "one server loads the catalog",
-        () -> CompletableFuture.runAsync(new CatalogMirror(zookeeper)::start));
+        () -> CompletableFuture.runAsync(new CatalogCache(zookeeper)::start));
     row("nothing happens", () -> CompletableFuture.runAsync(() -> {}, after(5000)));
     row(
         "all read the catalog, as after an election in ZooKeeper",

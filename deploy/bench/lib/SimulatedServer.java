@@ -27,7 +27,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.mirror.ZnodeWatch;
+import io.sandrift.volume.cache.ZnodeWatch;
 import io.sandrift.volume.partition.PartitionStateWriter;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
@@ -153,13 +153,13 @@ final class SimulatedServer {
         .start(volume -> CompletableFuture.completedFuture(null));
   }
 
-  /** Follows all maps, as a server's {@code CatalogMirror} and its copy on the disk do. */
+  /** Follows all maps, as a server's {@code CatalogCache} and its copy on the disk do. */
   void followCatalog(int servers) {
     watchCatalog(MIRROR_INTERVAL.multipliedBy(servers));
     savedCatalog = watchCatalog(COPY_INTERVAL.multipliedBy(servers));
   }
 
-  /** Reads without decoding: a hundred real mirrors would measure this machine's processors. */
+  /** Reads without decoding: a hundred real caches would measure this machine's processors. */
   private ZnodeWatch watchCatalog(Duration pause) {
     ZnodeWatch watch =
         new ZnodeWatch(
@@ -188,7 +188,7 @@ final class SimulatedServer {
     return watch;
   }
 
-  /** The reads with which a {@code CatalogMirror} begins. */
+  /** The reads with which a {@code CatalogCache} begins. */
   void readCatalog(List<Placed> volumes) {
     Znodes.forEach(
         zookeeper,

@@ -10,12 +10,12 @@ import io.sandrift.server.hosting.standby.StandbyVolumes;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -36,7 +36,7 @@ public record BackupContext(
     Membership membership,
     PeerCalls calls,
     VolumeCatalog catalog,
-    CatalogMirror mirror,
+    CatalogCache catalogCache,
     Snapshots snapshots,
     InternalDisks disks,
     StandbyVolumes standbys,
@@ -50,8 +50,8 @@ public record BackupContext(
 
   /** A volume as it is now; empty if it is deleted. Blocks. */
   Optional<Volume> findVolume(String id) {
-    mirror.catchUp();
-    return mirror.volume(VolumeId.parse(id)).filter(volume -> !volume.isDeleted());
+    catalogCache.catchUp();
+    return catalogCache.volume(VolumeId.parse(id)).filter(volume -> !volume.isDeleted());
   }
 
   Volume volume(BackupJob.Part part) {
@@ -61,8 +61,8 @@ public record BackupContext(
 
   /** Blocks. */
   LossCount losses(Volume volume) {
-    mirror.catchUp();
-    return mirror
+    catalogCache.catchUp();
+    return catalogCache
         .map(volume.lineage())
         .map(map -> LossCount.read(zookeeper, map.unpack()))
         .orElse(LossCount.of(0));
@@ -70,7 +70,7 @@ public record BackupContext(
 
   /** {@link LossCount#count} from the copy in memory. */
   long countedLosses(Volume volume) {
-    return mirror.map(volume.lineage()).map(map -> map.unpack().losses()).orElse(0L);
+    return catalogCache.map(volume.lineage()).map(map -> map.unpack().losses()).orElse(0L);
   }
 
   Optional<SnapshotPoint> snapshot(Volume volume, String name) {

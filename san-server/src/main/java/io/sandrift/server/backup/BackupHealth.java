@@ -35,7 +35,7 @@ public final class BackupHealth {
 
   /** The volumes that could have backups: all but deleted, incomplete and standby ones. */
   private Stream<Volume> volumes() {
-    return host.mirror().volumes().stream()
+    return host.catalogCache().volumes().stream()
         .filter(
             volume ->
                 !volume.isDeleted()
@@ -55,7 +55,7 @@ public final class BackupHealth {
    * start at the promotion.
    */
   public List<BackupCoverage> paused() {
-    return host.mirror().volumes().stream()
+    return host.catalogCache().volumes().stream()
         .filter(volume -> !volume.isDeleted() && host.imports().isMirrorStandby(volume.id()))
         .flatMap(this::coverages)
         .filter(coverage -> !coverage.schedules().isEmpty())
@@ -150,7 +150,7 @@ public final class BackupHealth {
   private boolean isDamaged(Volume volume) {
     LineageDamage damage = host.snapshots().lineages().damage().cached(volume.lineage());
     return !damage.equals(LineageDamage.NONE)
-        && damage.affects(host.mirror().lineage(volume.lineage()), volume.id());
+        && damage.affects(host.catalogCache().lineage(volume.lineage()), volume.id());
   }
 
   public List<Trouble> afterLoss() {
@@ -178,7 +178,10 @@ public final class BackupHealth {
     return tables.standbys().cached().values().stream()
         .filter(
             standby ->
-                host.mirror().volume(standby.volume()).filter(its -> !its.isDeleted()).isPresent());
+                host.catalogCache()
+                    .volume(standby.volume())
+                    .filter(its -> !its.isDeleted())
+                    .isPresent());
   }
 
   private static void add(
@@ -190,7 +193,7 @@ public final class BackupHealth {
 
   /** A volume's name, or its id if this cluster doesn't have it. */
   public String nameOf(String volume) {
-    return host.mirror()
+    return host.catalogCache()
         .volume(VolumeId.parse(volume))
         .map(found -> found.name().value())
         .orElse(volume);

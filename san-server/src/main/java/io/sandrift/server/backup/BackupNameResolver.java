@@ -39,9 +39,9 @@ final class BackupNameResolver {
       String name) {
     this.index = index;
     this.name = name;
-    host.mirror().catchUp();
+    host.catalogCache().catchUp();
     Map<String, String> living =
-        host.mirror().volumes().stream()
+        host.catalogCache().volumes().stream()
             .filter(volume -> !volume.isDeleted())
             .collect(
                 Collectors.toMap(

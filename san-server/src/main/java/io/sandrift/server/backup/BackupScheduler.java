@@ -193,7 +193,7 @@ final class BackupScheduler implements AutoCloseable {
   private void removeObsoleteStatuses() {
     List<BackupStatus> absent =
         tables.statuses().cached().values().stream()
-            .filter(status -> host.mirror().volume(VolumeId.parse(status.volume())).isEmpty())
+            .filter(status -> host.catalogCache().volume(VolumeId.parse(status.volume())).isEmpty())
             .toList();
     Predicate<String> isWritable =
         target -> tables.targets().cached(target).filter(BackupTarget::writable).isPresent();
@@ -232,11 +232,11 @@ final class BackupScheduler implements AutoCloseable {
   /** A volume in the trash isn't gone, and keeps its schedules. */
   private boolean isGone(String volume) {
     VolumeId id = VolumeId.parse(volume);
-    if (host.mirror().volume(id).isPresent() || !host.mirror().unreadable().isEmpty()) {
+    if (host.catalogCache().volume(id).isPresent() || !host.catalogCache().unreadable().isEmpty()) {
       return false;
     }
-    host.mirror().catchUp();
-    return host.mirror().volume(id).isEmpty();
+    host.catalogCache().catchUp();
+    return host.catalogCache().volume(id).isEmpty();
   }
 
   @Override

@@ -78,7 +78,7 @@ final class CreateBackupTask implements BackupJobTask {
     return host.findVolume(part.volume())
         .or(
             () ->
-                host.mirror()
+                host.catalogCache()
                     .volume(VolumeId.parse(part.volume()))
                     .filter(its -> its.isInTrash() && job.parts().size() > 1))
         .orElseGet(() -> host.volume(part));
@@ -242,7 +242,7 @@ final class CreateBackupTask implements BackupJobTask {
         .latestOfEach(
             other ->
                 !other.equals(volume.id().toString())
-                    && host.mirror()
+                    && host.catalogCache()
                         .volume(VolumeId.parse(other))
                         .filter(
                             known ->

@@ -110,13 +110,13 @@ public final class DeletedVolumeBackups {
    * and the origins of restored volumes that have no backup of their own.
    */
   private Set<String> neededVolumes(BackupTarget target) {
-    host.mirror().catchUp();
-    if (!host.mirror().unreadable().isEmpty()) {
+    host.catalogCache().catchUp();
+    if (!host.catalogCache().unreadable().isEmpty()) {
       throw BackupException.conflict(
           "no backups expire while the catalog has records that can't be read; see 'sandrift cluster status'");
     }
     Set<String> needed = new HashSet<>();
-    for (Volume volume : host.mirror().volumes()) {
+    for (Volume volume : host.catalogCache().volumes()) {
       BackupStatus status = tables.cachedStatus(target.name(), volume.id().toString());
       needed.add(volume.id().toString());
       if (status.newest() == null) {

@@ -195,9 +195,9 @@ public final class Restores {
     BackupTarget target = targets.get(targetName);
     BackupIndex index =
         new BackupIndex(targets.open(target), tables.ledger(target).read(), host.runtime());
-    host.mirror().catchUp();
+    host.catalogCache().catchUp();
     List<RestorePlan.Local> here =
-        host.mirror().volumes().stream()
+        host.catalogCache().volumes().stream()
             .filter(volume -> !volume.isDeleted())
             .map(volume -> local(targetName, volume))
             .toList();
@@ -384,7 +384,8 @@ public final class Restores {
         standby,
         StandbyGroup.of(standby, standbys().stream()).partners().stream()
             .map(Standby::volume)
-            .filter(id -> host.mirror().volume(id).filter(its -> !its.isDeleted()).isPresent())
+            .filter(
+                id -> host.catalogCache().volume(id).filter(its -> !its.isDeleted()).isPresent())
             .flatMap(id -> tables.standbys().read(id.toString()).stream()));
   }
 

@@ -6,10 +6,10 @@ import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.recovery.RestoredReplicas;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class DiskAdmissionCheck {
 
   private final ServerId self;
   private final CuratorFramework zookeeper;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final Disks disks;
   private final DiskCounters counters;
   private final Hosting hosting;
@@ -44,14 +44,14 @@ public final class DiskAdmissionCheck {
   public DiskAdmissionCheck(
       ServerId self,
       CuratorFramework zookeeper,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       Disks disks,
       DiskCounters counters,
       Hosting hosting,
       OnlineVolumes volumes) {
     this.self = self;
     this.zookeeper = zookeeper;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.disks = disks;
     this.counters = counters;
     this.hosting = hosting;
@@ -64,7 +64,7 @@ public final class DiskAdmissionCheck {
    */
   void prepare(DiskList.Entry entry, AddedDisk added) throws IOException {
     counters.requireCatalogIsCurrent(entry.number(), added.mount());
-    DiskLosses losses = new DiskLosses(self, zookeeper, mirror, this::refreshMaps);
+    DiskLosses losses = new DiskLosses(self, zookeeper, catalogCache, this::refreshMaps);
     BiPredicate<VolumeId, Integer> isOnIt = isOn(entry.number());
     boolean isOld = counters.isOld(entry.number(), added.mount());
     if (isOld || added.disk().store().log().isDamaged()) {
@@ -92,13 +92,13 @@ public final class DiskAdmissionCheck {
             disks.first().ledger(),
             disks.first().store(),
             new PartitionMaps(zookeeper),
-            mirror)
+            catalogCache)
         .withdrawLost(isOn(disk));
   }
 
   /** See {@link DiskMover.ReplicaRemoval}. */
   void resign(VolumeId lineage, Map<Integer, PartitionState> partitions) {
-    List<Volume> members = mirror.volumesOf(lineage);
+    List<Volume> members = catalogCache.volumesOf(lineage);
     if (!members.isEmpty()) {
       new PartitionMaps(zookeeper).resign(LineageSpec.of(members), self, partitions);
     }

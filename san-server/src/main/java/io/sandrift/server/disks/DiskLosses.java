@@ -4,8 +4,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.SingleCopyLosses;
 import io.sandrift.server.recovery.RestoredReplicas;
 import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.util.function.BiPredicate;
@@ -20,7 +20,7 @@ import org.apache.curator.framework.CuratorFramework;
  * @param refreshMaps makes the open volumes read their partition maps again
  */
 public record DiskLosses(
-    ServerId self, CuratorFramework zookeeper, CatalogMirror mirror, Runnable refreshMaps) {
+    ServerId self, CuratorFramework zookeeper, CatalogCache catalogCache, Runnable refreshMaps) {
 
   /**
    * Removes the replicas on a restored disk, or on one with a damaged write log, from their in-sync
@@ -32,7 +32,7 @@ public record DiskLosses(
       throws IOException {
     RestoredReplicas copies =
         new RestoredReplicas(
-            self, disk.ledger(), disk.store(), new PartitionMaps(zookeeper), mirror);
+            self, disk.ledger(), disk.store(), new PartitionMaps(zookeeper), catalogCache);
     String effect = copies.withdraw(isOnIt);
     copies.forgetDeleted(zookeeper);
     refreshMaps.run();
@@ -43,8 +43,8 @@ public record DiskLosses(
   /** Has hosts told if the last run may have lost their unflushed writes. */
   public void countLostWrites(Disk disk, BiPredicate<VolumeId, Integer> isOnIt) throws IOException {
     if (disk.store().run().hasUnreportedLoss()) {
-      mirror.catchUp();
-      new SingleCopyLosses(self, zookeeper, isOnIt).recordUnsyncedLoss(mirror.volumes());
+      catalogCache.catchUp();
+      new SingleCopyLosses(self, zookeeper, isOnIt).recordUnsyncedLoss(catalogCache.volumes());
       refreshMaps.run();
       disk.store().run().noteLossReported();
     }

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -12,7 +13,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
   private final VolumeCatalog catalog;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final VolumeLifecycle lifecycle;
   private final LineageLifecycle hosted;
   private final OnlineVolumes online;
@@ -76,7 +76,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
 
   CatalogFollower(
       VolumeCatalog catalog,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       VolumeLifecycle lifecycle,
       LineageLifecycle hosted,
       OnlineVolumes online,
@@ -84,7 +84,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
       Duration reconcileInterval) {
     this.thread = online.runtime().worker("volumes");
     this.catalog = catalog;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.lifecycle = lifecycle;
     this.hosted = hosted;
     this.online = online;
@@ -110,7 +110,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
     beforeEmpty = beforeLaterEmpty;
     beforeClone = beforeLaterClones;
     catalog.watch(this);
-    mirror.watchLineages(this::lineageChanged);
+    catalogCache.watchLineages(this::lineageChanged);
     thread.every(reconcileInterval, this::reconcile);
   }
 

@@ -5,6 +5,7 @@ import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
@@ -16,7 +17,6 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
 
   private final ServerRuntime runtime;
   private final Hosting hosting;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final Snapshots snapshots;
   private final VolumeTransitions transitions;
   private final EventLoop loop;
@@ -51,7 +51,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
 
   public CloneCopier(
       Hosting hosting,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       Snapshots snapshots,
       VolumeTransitions transitions,
       EventLoop loop,
@@ -61,7 +61,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
     this.thread = runtime.worker("copies");
     this.rounds = thread.whileNeeded(() -> pause, this::runOnce);
     this.hosting = hosting;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.snapshots = snapshots;
     this.transitions = transitions;
     this.loop = loop;
@@ -69,18 +69,18 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
   }
 
   public void start() {
-    mirror.watch(this);
+    catalogCache.watch(this);
   }
 
   /** The snapshot that a copy reads; empty once that is deleted. Doesn't block. */
-  public static Optional<SnapshotName> sourceOf(PendingCopy copy, CatalogMirror mirror) {
-    return mirror
+  public static Optional<SnapshotName> sourceOf(PendingCopy copy, CatalogCache catalogCache) {
+    return catalogCache
         .lineage(copy.lineage())
         .point(copy.point())
         .filter(point -> point.state() == SnapshotPoint.State.READY)
         .flatMap(
             point ->
-                mirror
+                catalogCache
                     .volume(point.volume())
                     .map(volume -> new SnapshotName(volume.name(), point.name())));
   }
@@ -105,7 +105,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
   private boolean runOnce() {
     boolean hasAdvanced = false;
     for (VolumeId id : List.copyOf(pending)) {
-      Volume clone = mirror.volume(id).orElse(null);
+      Volume clone = catalogCache.volume(id).orElse(null);
       PendingCopy copy = clone == null ? null : clone.status().copy();
       if (clone == null || copy == null) {
         pending.remove(id);
@@ -121,7 +121,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
     try {
       PendingCopy copy = known;
       if (!copy.hasCopiedAll()) {
-        if (sourceOf(copy, mirror).isEmpty()) {
+        if (sourceOf(copy, catalogCache).isEmpty()) {
           return false;
         }
         copy =
@@ -174,7 +174,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
    * helper snapshot.
    */
   private void sweepSource(PendingCopy copy) {
-    for (Volume volume : mirror.volumesOf(copy.lineage())) {
+    for (Volume volume : catalogCache.volumesOf(copy.lineage())) {
       snapshots.holds().sweep(volume, point -> point.number() == copy.point());
     }
   }

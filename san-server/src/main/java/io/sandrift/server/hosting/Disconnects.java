@@ -13,10 +13,10 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.scsi.task.NexusId;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
@@ -73,7 +73,7 @@ public final class Disconnects {
    */
   public Disconnects(
       VolumeTargets targets,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       CuratorFramework zookeeper,
       PeerCalls peers,
       Supplier<Set<ServerId>> servers,
@@ -88,7 +88,7 @@ public final class Disconnects {
             peers,
             lost,
             new ExtendedCopyLogins(zookeeper, peers),
-            lineage -> primaries(mirror, lineage),
+            lineage -> primaries(catalogCache, lineage),
             PRIMARY_TIMEOUT,
             runtime);
   }
@@ -280,9 +280,9 @@ public final class Disconnects {
         .map(group -> new NexusId(port, group).name());
   }
 
-  private static Set<ServerId> primaries(CatalogMirror mirror, VolumeId lineage) {
-    mirror.catchUp();
-    return mirror.map(lineage).stream()
+  private static Set<ServerId> primaries(CatalogCache catalogCache, VolumeId lineage) {
+    catalogCache.catchUp();
+    return catalogCache.map(lineage).stream()
         .map(PackedMap::unpack)
         .flatMap(map -> map.entries().stream())
         .map(PartitionState::primary)

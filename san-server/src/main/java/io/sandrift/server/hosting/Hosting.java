@@ -6,6 +6,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
@@ -13,7 +14,6 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -57,18 +57,18 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   public Hosting(
       VolumeOpener opener,
       VolumeCatalog catalog,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       VolumeTargets targets,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
       int keptOpen) {
-    this(opener, catalog, mirror, targets, online, onOnline, RECONCILE_INTERVAL, keptOpen);
+    this(opener, catalog, catalogCache, targets, online, onOnline, RECONCILE_INTERVAL, keptOpen);
   }
 
   Hosting(
       VolumeOpener opener,
       VolumeCatalog catalog,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       LunPresenter presentation,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
@@ -84,7 +84,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
         new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
         new CatalogFollower(
-            catalog, mirror, lifecycle, lineages, online, deleted, reconcileInterval);
+            catalog, catalogCache, lifecycle, lineages, online, deleted, reconcileInterval);
     ServerRuntime runtime = online.runtime();
     this.openings =
         new OpeningQueue<>(

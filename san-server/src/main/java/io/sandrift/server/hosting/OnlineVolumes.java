@@ -9,11 +9,11 @@ import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.block.SpaceReclaimer;
 import io.sandrift.server.hosting.trash.TrashSpace;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,11 +67,11 @@ public final class OnlineVolumes implements HostedLineages {
    * @param space asked to free space when a write finds a disk full
    */
   public OnlineVolumes(
-      CatalogMirror mirror, Disks disks, SpaceReclaimer space, ServerRuntime runtime) {
+      CatalogCache catalogCache, Disks disks, SpaceReclaimer space, ServerRuntime runtime) {
     this.runtime = runtime;
     this.space = space;
-    this.known = new MirroredLineages(mirror, disks);
-    this.trash = new TrashSpace(mirror, disks::allocatedBytes, runtime::nanoTime);
+    this.known = new CachedLineages(catalogCache, disks);
+    this.trash = new TrashSpace(catalogCache, disks::allocatedBytes, runtime::nanoTime);
   }
 
   /** The workers and the clock for everything that works on these volumes. */

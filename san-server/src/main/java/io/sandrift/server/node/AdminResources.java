@@ -97,13 +97,13 @@ import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.DamageMarks;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.space.ClusterSpace;
@@ -135,7 +135,7 @@ final class AdminResources {
   private final UsageQuery usageQuery;
   private final RedundancyQuery redundancies;
   private final VolumeCatalog catalog;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final NodeMonitoring history;
   private final Repartitioner repartitioner;
   private final DataBalancer balancer;
@@ -173,7 +173,7 @@ final class AdminResources {
     usageQuery = jobs.queries().usage();
     redundancies = jobs.queries().redundancies();
     catalog = volumes.catalog();
-    mirror = volumes.mirror();
+    catalogCache = volumes.catalogCache();
     history = jobs.history();
     repartitioner = balancing.repartitioner();
     balancer = balancing.data().balancer();
@@ -181,20 +181,22 @@ final class AdminResources {
     ending = new SessionTerminator(distribution, volumes.disconnects());
     detachments = new Detachments(volumes.access().lists(), ending::fence);
     moves = new MoveOperations(distribution, status, peerRequests, clock);
-    lineageLookup = new LineageLookup(catalog, mirror::catchUp, mirror::lineage, mirror::volumesOf);
+    lineageLookup =
+        new LineageLookup(
+            catalog, catalogCache::catchUp, catalogCache::lineage, catalogCache::volumesOf);
     mounts = new TargetSessions(distribution.lists());
     use = new VolumeTrafficQuery(volumes.access().qos(), cluster::servers, peerRequests);
     clones =
         new Clones(
             volumes.upkeep().snapshots(),
-            mirror,
+            catalogCache,
             volumes.access().imports(),
             jobs.queries().snapshotRoom()::require,
             clock);
     imports =
         new ImportResource(
             catalog,
-            mirror::volume,
+            catalogCache::volume,
             volumes.upkeep().snapshots().lineages(),
             volumes.access().imports(),
             volumes.access().lists(),
@@ -289,7 +291,7 @@ final class AdminResources {
   private VolumeViews views() {
     ServiceClassTypoCheck classes =
         new ServiceClassTypoCheck(
-            mirror::volumes,
+            catalogCache::volumes,
             List.of(
                 volumes.access().qos().classes()::names,
                 () -> distribution.policies().keySet(),
@@ -308,7 +310,7 @@ final class AdminResources {
                 clones.addedTo(
                     imports.addedTo(jobs.mirroring().views().addedTo(use.fieldsOf(all)))),
                 damage(),
-                storage.mirror()),
+                storage.catalogCache()),
         new VolumeDiskQuery(
             volumes.data().disks().service()::sharesOf,
             volumes.data().online()::mapOf,
@@ -388,7 +390,7 @@ final class AdminResources {
             tokens,
             clock),
         new SessionsResource(
-            distribution, moves, catalog, status, new SessionZones(cluster.zones(), mirror)),
+            distribution, moves, catalog, status, new SessionZones(cluster.zones(), catalogCache)),
         new DisconnectResource(distribution, ending),
         new PoliciesResource(distribution, cluster.portals().targets()));
   }
@@ -416,7 +418,7 @@ final class AdminResources {
             link,
             volume ->
                 disks.troubles(
-                    mirror.map(volume.lineage()).map(PackedMap::servers).orElse(List.of())),
+                    catalogCache.map(volume.lineage()).map(PackedMap::servers).orElse(List.of())),
             jobs.history().alerts()::open));
   }
 
@@ -474,7 +476,7 @@ final class AdminResources {
                     member -> !member.id().equals(server) && !distribution.isRemoved(member.id()))),
         !settings.get(ServerSettings.ADMIN_GROUP).isEmpty(),
         !settings.get(ServerSettings.PORTALS_GROUP).isEmpty(),
-        mirror.volumes().stream().anyMatch(volume -> volume.live().multipath()),
+        catalogCache.volumes().stream().anyMatch(volume -> volume.live().multipath()),
         jobs.mirroring().pairs().cached());
   }
 
@@ -494,7 +496,7 @@ final class AdminResources {
         new LossResource(
             repartitioner::clusterFacts,
             reconciler::servers,
-            volumes.mirror(),
+            volumes.catalogCache(),
             volumes.data().disks().service(),
             volumes.data().disks().classes(),
             peerRequests),

@@ -81,7 +81,7 @@ final class AlertReporter implements Membership.Listener, AutoCloseable {
     isStarted = true;
     saving.start();
     volumes.data().load().monitor().addListener(this::sampled);
-    volumes.mirror().watchMaps(map -> findings.volumesChanged());
+    volumes.catalogCache().watchMaps(map -> findings.volumesChanged());
     history
         .alerts()
         .start(

@@ -69,7 +69,7 @@ record BalancingStage(
                     distribution::takesNoSessions,
                     view.disks().classes()::lacking,
                     load::slowdown),
-                volumes.mirror(),
+                volumes.catalogCache(),
                 clock));
     volumes.data().replication().setThrottle(repartitioner.resyncPace());
 
@@ -110,9 +110,9 @@ record BalancingStage(
                 storage.store().health(),
                 () ->
                     cluster.membership().members().size() <= 1
-                        && self.containsAll(volumes.mirror().holders())));
+                        && self.containsAll(volumes.catalogCache().holders())));
     cluster.onMembersChanged(isolation::wake);
-    volumes.mirror().watchMaps(map -> isolation.wake());
+    volumes.catalogCache().watchMaps(map -> isolation.wake());
     NodeBalance data =
         NodeBalance.open(storage, cluster, volumes, view, repartitioner, clock, parts);
     volumes.data().balance().onChange(reconciler::wake);

@@ -102,7 +102,7 @@ record JobsStage(
         .add(
             new CloneCopier(
                 volumes.hosting(),
-                volumes.mirror(),
+                volumes.catalogCache(),
                 volumes.upkeep().snapshots(),
                 new VolumeTransitions(storage.zookeeper(), clock),
                 cluster.portals().server().eventLoops().next(),
@@ -114,7 +114,7 @@ record JobsStage(
         .add(
             new SnapshotSweeper(
                 volumes.upkeep().snapshots().holds(),
-                volumes.mirror(),
+                volumes.catalogCache(),
                 storage.self(),
                 cluster.membership()::members,
                 storage.runtime()))

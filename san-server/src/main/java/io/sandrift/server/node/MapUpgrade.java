@@ -5,8 +5,8 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +27,7 @@ final class MapUpgrade implements AutoCloseable {
   private final ServerId self;
   private final Membership membership;
   private final MapMigration migration;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final AtomicBoolean isMigrationRequested = new AtomicBoolean();
   private final Worker thread;
   private final OnDemandTask retries;
@@ -37,18 +37,18 @@ final class MapUpgrade implements AutoCloseable {
     this.self = storage.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(storage.zookeeper());
-    this.mirror = volumes.mirror();
+    this.catalogCache = volumes.catalogCache();
     this.retries =
         thread.whileNeeded(
             PAUSE,
             () -> {
               migrate();
-              return !mirror.unmigrated().isEmpty();
+              return !catalogCache.unmigrated().isEmpty();
             });
   }
 
   void start() {
-    mirror.watchMaps(
+    catalogCache.watchMaps(
         map -> {
           if (!map.isMigrated()) {
             requestMigration();
@@ -74,7 +74,7 @@ final class MapUpgrade implements AutoCloseable {
     isMigrationRequested.set(false);
     try {
       if (membership.isFirst(self)) {
-        migration.advance(mirror.unmigrated());
+        migration.advance(catalogCache.unmigrated());
       }
     } catch (CatalogException e) {
       log.debug("Partition maps are migrated later: {}", e.getMessage());

@@ -20,7 +20,7 @@ import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.cache.CatalogCache;
 import java.util.List;
 import java.util.Objects;
 
@@ -42,7 +42,7 @@ record NodeAccess(
   static NodeAccess open(
       NodeSettings settings, StorageStage storage, ClusterStage cluster, CloseableStack parts)
       throws SetupException {
-    CatalogMirror mirror = storage.mirror();
+    CatalogCache catalogCache = storage.catalogCache();
     TargetPortals portals = cluster.portals();
     Authentication authentication = ChapFiles.authentication(settings);
     LostLogins lost =
@@ -78,8 +78,8 @@ record NodeAccess(
     Qos qos =
         parts.add(
             new Qos(
-                mirror::volumeOfTarget,
-                mirror::volume,
+                catalogCache::volumeOfTarget,
+                catalogCache::volume,
                 storage.zookeeper(),
                 cluster.peers().calls(),
                 () ->

@@ -52,7 +52,7 @@ final class NodeBackups {
                     cluster.membership(),
                     cluster.peers().calls(),
                     volumes.catalog(),
-                    volumes.mirror(),
+                    volumes.catalogCache(),
                     volumes.upkeep().snapshots(),
                     volumes.internalDisks(cluster),
                     volumes.standbys(storage, cluster),

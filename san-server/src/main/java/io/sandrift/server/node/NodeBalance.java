@@ -39,7 +39,8 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     BalanceTable table = data.balance();
     try {
       table.start(
-          storage.catalog().check().hasCreatedIdentity() && volumes.mirror().holders().isEmpty());
+          storage.catalog().check().hasCreatedIdentity()
+              && volumes.catalogCache().holders().isEmpty());
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
@@ -81,7 +82,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
                 InZone.at(
                     storage.self(),
                     cluster.zones().servers(),
-                    volumes.mirror().volume(volume).stream()
+                    volumes.catalogCache().volume(volume).stream()
                         .flatMap(
                             its ->
                                 cluster
@@ -107,7 +108,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
         new DataBalancer.Cluster(
             cluster.membership(),
             view,
-            volumes.mirror()::holders,
+            volumes.catalogCache()::holders,
             storage.zookeeper().getZookeeperClient()::isConnected,
             peers.links().stretch()::laggingServers);
     return new NodeBalance(

@@ -13,8 +13,8 @@ import io.sandrift.server.replication.Replication;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.VolumeCatalog;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionStateWriter;
 import java.time.Clock;
 
@@ -45,19 +45,23 @@ record NodeData(
       Clock clock,
       CloseableStack parts)
       throws SetupException {
-    CatalogMirror mirror = storage.mirror();
+    CatalogCache catalogCache = storage.catalogCache();
     CatalogGuard guard =
         parts.add(
             new CatalogGuard(
                 storage.catalog().check(),
-                mirror,
+                catalogCache,
                 new LegacyLineageMigration(
-                    storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
+                    storage.directory().lineages(),
+                    storage.zookeeper(),
+                    catalog,
+                    catalogCache,
+                    clock),
                 storage.store()::activity));
     NodeDisks disks = new NodeDisks(settings, storage, cluster, guard::saveChanges, parts);
     OnlineVolumes online =
         new OnlineVolumes(
-            mirror,
+            catalogCache,
             disks.open(),
             new SpaceRequests(new PeerRpc(cluster.peers().calls()), storage.runtime()),
             storage.runtime());
@@ -107,7 +111,7 @@ record NodeData(
         splits,
         replication,
         load,
-        NodeSpace.of(cluster, load, mirror),
+        NodeSpace.of(cluster, load, catalogCache),
         departures,
         balance);
   }

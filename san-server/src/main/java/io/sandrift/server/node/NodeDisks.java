@@ -108,7 +108,13 @@ final class NodeDisks {
     storage.reportLoss(registry::mayBeOnFirstDisk);
     DiskAdmissionCheck arrivals =
         new DiskAdmissionCheck(
-            storage.self(), storage.zookeeper(), storage.mirror(), open, counters, hosting, online);
+            storage.self(),
+            storage.zookeeper(),
+            storage.catalogCache(),
+            open,
+            counters,
+            hosting,
+            online);
     service.complete(
         parts.add(
             new DiskService(

@@ -214,7 +214,7 @@ final class NodeFindings {
     Function<VolumeId, Optional<Volume>> unpaused =
         id ->
             volumes
-                .mirror()
+                .catalogCache()
                 .volume(id)
                 .filter(any -> !volumes.access().imports().isMirrorStandby(id));
     VolumeFindings.ofSchedules(volumes.upkeep().schedules().failing(now, unpaused))
@@ -226,7 +226,7 @@ final class NodeFindings {
   private List<LimitForecast.Warning> nearLimits() {
     LimitForecast forecast = volumes.limitForecast();
     return Stream.concat(
-            forecast.ofRecoveryPoints(volumes.mirror().lineages()).stream(),
+            forecast.ofRecoveryPoints(volumes.catalogCache().lineages()).stream(),
             forecast.of(volumes.upkeep().schedules().known(), LimitForecast.ALERT_HORIZON).stream())
         .toList();
   }

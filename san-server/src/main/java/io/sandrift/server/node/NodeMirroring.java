@@ -42,7 +42,7 @@ final class NodeMirroring {
             storage.self(),
             cluster.membership(),
             volumes.catalog(),
-            volumes.mirror(),
+            volumes.catalogCache(),
             new VolumeTransitions(storage.zookeeper(), volumes.upkeep().clock()),
             volumes.upkeep().snapshots(),
             volumes.internalDisks(cluster),

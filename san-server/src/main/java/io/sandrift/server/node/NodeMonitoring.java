@@ -21,7 +21,7 @@ import io.sandrift.server.monitoring.trend.Trends;
 import io.sandrift.server.monitoring.trend.WritableSpace;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.cache.CatalogCache;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
@@ -111,9 +111,9 @@ record NodeMonitoring(
         new WritableSpace(
             volumes.data().space(),
             cluster.membership()::members,
-            volumes.mirror()::replicaHolders,
+            volumes.catalogCache()::replicaHolders,
             promises,
-            () -> storedByCopies(queries.usage(), volumes.mirror()),
+            () -> storedByCopies(queries.usage(), volumes.catalogCache()),
             volumes.data().disks().classes()::rebuildMargins);
     StarvationWatch starvation =
         parts.add(new StarvationWatch(self, storage.runtime().worker("starvation"), metrics));
@@ -122,13 +122,13 @@ record NodeMonitoring(
         trends, promises, capacity, disks, writable, alerts, starvation, cluster.membership());
   }
 
-  private static Map<Integer, Long> storedByCopies(UsageQuery usage, CatalogMirror mirror) {
+  private static Map<Integer, Long> storedByCopies(UsageQuery usage, CatalogCache catalogCache) {
     Map<Integer, Long> stored = new HashMap<>();
     usage
         .ofAll(UsageQuery.Figure.ALLOCATED_BYTES)
         .forEach(
             (id, bytes) ->
-                mirror
+                catalogCache
                     .volume(id)
                     .ifPresent(volume -> stored.merge(volume.live().replicas(), bytes, Long::sum)));
     return stored;

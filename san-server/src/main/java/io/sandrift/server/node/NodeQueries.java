@@ -14,7 +14,7 @@ import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.partition.MissingDisk;
 import java.time.Clock;
 
@@ -55,20 +55,21 @@ record NodeQueries(
             new ZooKeeperConnectionState(
                 storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
     PeerQueries questions = parts.add(new PeerQueries(cluster.peers().calls()));
-    CatalogMirror mirror = volumes.mirror();
-    UsageQuery usageQuery = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);
+    CatalogCache catalogCache = volumes.catalogCache();
+    UsageQuery usageQuery =
+        new UsageQuery(status, volumes.hosting(), catalogCache::volumes, questions);
     Distribution distribution = balancing.distribution();
     ReplicaAdmission admission =
         new ReplicaAdmission(
             status,
-            () -> MissingDisk.without(mirror.holders()),
+            () -> MissingDisk.without(catalogCache.holders()),
             distribution::isDraining,
             () -> volumes.data().disks().classes().at(cluster.servers()),
             settings.get(ServerSettings.VOLUME_REPLICAS));
     RedundancyQuery redundancies =
         new RedundancyQuery(
             status,
-            mirror,
+            catalogCache,
             volumes.data().online(),
             new LocalReplicaReports(
                 storage.self(),
@@ -101,7 +102,10 @@ record NodeQueries(
         usageQuery,
         redundancies,
         new ZoneQuery(
-            cluster.zones(), mirror, cluster::servers, new RosterZnodes(storage.zookeeper())::read),
+            cluster.zones(),
+            catalogCache,
+            cluster::servers,
+            new RosterZnodes(storage.zookeeper())::read),
         admission,
         new SnapshotSpaceCheck(volumes.data().online(), usageQuery));
   }

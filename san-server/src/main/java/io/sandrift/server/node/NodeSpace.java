@@ -3,7 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.server.monitoring.trend.ProvisionedSpace;
-import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
 import java.util.Collection;
@@ -18,10 +18,10 @@ import java.util.function.Supplier;
 record NodeSpace(Supplier<Collection<ServerId>> members, NodeLoad load, ProvisionedSpace promises)
     implements Supplier<ClusterSpace> {
 
-  static NodeSpace of(ClusterStage cluster, NodeLoad load, CatalogMirror mirror) {
-    ProvisionedSpace promises = new ProvisionedSpace(mirror::map);
-    mirror.watchMaps(promises::placed);
-    mirror.watch(promises);
+  static NodeSpace of(ClusterStage cluster, NodeLoad load, CatalogCache catalogCache) {
+    ProvisionedSpace promises = new ProvisionedSpace(catalogCache::map);
+    catalogCache.watchMaps(promises::placed);
+    catalogCache.watch(promises);
     return new NodeSpace(cluster::servers, load, promises);
   }
 

@@ -38,7 +38,7 @@ final class NodeTrash {
         new Trash(
             new VolumeTransitions(storage.zookeeper(), clock::latest),
             new Lineages(storage.zookeeper(), clock),
-            storage.mirror(),
+            storage.catalogCache(),
             settings.get(ServerSettings.VOLUME_TRASH),
             () -> requireChecked(data.guard()),
             access.lists()::remove,
@@ -48,7 +48,7 @@ final class NodeTrash {
             new TrashPurger(
                 trash,
                 data.online().trash(),
-                storage.mirror(),
+                storage.catalogCache(),
                 () -> data.disks().open().working().stream().map(NodeTrash::fill).toList(),
                 () -> cluster.membership().isFirst(storage.self()),
                 clock::earliest,

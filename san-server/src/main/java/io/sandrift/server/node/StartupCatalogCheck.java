@@ -17,11 +17,11 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.files.DurableFiles;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ record StartupCatalogCheck(
       DataDirectory directory,
       Disk disk,
       CuratorFramework zookeeper,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       CloseableStack parts)
       throws SetupException {
     ServerId self = directory.serverId();
@@ -88,7 +88,7 @@ record StartupCatalogCheck(
         DiskRegistry disks = new DiskRegistry(zookeeper, self, () -> {});
         DiskCounters counters = new DiskCounters(zookeeper, self, files(directory));
         if (counters.areAllUnknown()) {
-          restoreDiskRecords(disks, check.saved(), settings, directory, mirror);
+          restoreDiskRecords(disks, check.saved(), settings, directory, catalogCache);
         }
         counters.distrustUnknown(disks);
         // An empty replacement is behind, too, but the operator has accepted its zeros.
@@ -101,7 +101,7 @@ record StartupCatalogCheck(
       if (whyOld.isPresent()) {
         requireNotRunning(self, zookeeper);
         String effect =
-            new DiskLosses(self, zookeeper, mirror, () -> {})
+            new DiskLosses(self, zookeeper, catalogCache, () -> {})
                 .withdrawCopies(
                     disk, new DiskRegistry(zookeeper, self, () -> {})::mayBeOnFirstDisk);
         oldDisk =
@@ -151,14 +151,14 @@ record StartupCatalogCheck(
       SavedCatalog own,
       NodeSettings settings,
       DataDirectory directory,
-      CatalogMirror mirror)
+      CatalogCache catalogCache)
       throws IOException {
-    mirror.start();
+    catalogCache.start();
     Path root = Path.of(settings.get(ServerSettings.STORE_DISKS));
     SavedCatalog spare =
         DiskCatalogBackups.newest(root, directory.dataId()).orElse(SavedCatalog.NONE);
     for (SavedCatalog saved : List.of(own, spare)) {
-      disks.restoreFrom(saved, lineage -> mirror.map(lineage).isPresent());
+      disks.restoreFrom(saved, lineage -> catalogCache.map(lineage).isPresent());
     }
   }
 

@@ -18,8 +18,8 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ import org.apache.curator.framework.CuratorFramework;
  * The first stage of server startup: locks the data directory, opens its store, and connects to
  * ZooKeeper.
  *
- * @param mirror the in-memory copy of the catalog, which is still loading
+ * @param catalogCache the in-memory copy of the catalog, which is still loading
  * @param catalog how the data directory and ZooKeeper compare
  */
 record StorageStage(
@@ -45,7 +45,7 @@ record StorageStage(
     Disk disk,
     Ensemble ensemble,
     CuratorFramework zookeeper,
-    CatalogMirror mirror,
+    CatalogCache catalogCache,
     StartupCatalogCheck catalog,
     ServerRuntime runtime) {
 
@@ -68,22 +68,22 @@ record StorageStage(
         CompletableFuture.supplyAsync(() -> openDisk(settings, directory.store()));
     Ensemble ensemble;
     CuratorFramework zookeeper;
-    CatalogMirror mirror;
+    CatalogCache catalogCache;
     ConnectionGate gate = new ConnectionGate();
     try {
       ensemble = ensemble(settings, directory, runtime, parts);
       zookeeper = connect(settings, wait, ensemble, gate, directory, parts);
-      mirror = parts.add(new CatalogMirror(zookeeper));
-      mirror.preload();
+      catalogCache = parts.add(new CatalogCache(zookeeper));
+      catalogCache.preload();
     } finally {
       // Also when ZooKeeper failed, so that the disk is closed too.
       opening.handle((disk, failure) -> disk == null ? null : parts.add(disk)).join();
     }
     Disk disk = result(opening);
     StartupCatalogCheck catalog =
-        StartupCatalogCheck.run(settings, directory, disk, zookeeper, mirror, parts);
+        StartupCatalogCheck.run(settings, directory, disk, zookeeper, catalogCache, parts);
     gate.guardBy(catalog.check()::admits);
-    return new StorageStage(directory, disk, ensemble, zookeeper, mirror, catalog, runtime);
+    return new StorageStage(directory, disk, ensemble, zookeeper, catalogCache, catalog, runtime);
   }
 
   /**
@@ -92,7 +92,8 @@ record StorageStage(
    */
   void reportLoss(BiPredicate<VolumeId, Integer> isInDataDirectory) throws SetupException {
     try {
-      new DiskLosses(self(), zookeeper, mirror, () -> {}).countLostWrites(disk, isInDataDirectory);
+      new DiskLosses(self(), zookeeper, catalogCache, () -> {})
+          .countLostWrites(disk, isInDataDirectory);
     } catch (IOException e) {
       throw new SetupException("the store in " + directory.store() + " can't be written: " + e, e);
     }

@@ -72,7 +72,7 @@ record VolumeMaintenance(
             new Snapshots(
                 storage.zookeeper(),
                 catalog,
-                new Holds(storage.mirror(), lineages),
+                new Holds(storage.catalogCache(), lineages),
                 new LocalLineageAccess(
                     online,
                     disks.open(),
@@ -91,7 +91,7 @@ record VolumeMaintenance(
         .measurements()
         .register(
             ServerMetrics.SCHEDULES_FAILING,
-            () -> schedules.failing(clock.instant(), storage.mirror()::volume).size());
+            () -> schedules.failing(clock.instant(), storage.catalogCache()::volume).size());
 
     CopyComparer comparer =
         parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog));

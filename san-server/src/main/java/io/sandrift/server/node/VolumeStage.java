@@ -17,14 +17,14 @@ import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.cache.CachedCatalog;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.TransactionalCatalog;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.mirror.MirroredCatalog;
 import io.sandrift.volume.schedule.LimitForecast;
 import java.time.Clock;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
  */
 record VolumeStage(
     TransactionalCatalog catalog,
-    CatalogMirror mirror,
+    CatalogCache catalogCache,
     NodeAccess access,
     NodeData data,
     Hosting hosting,
@@ -57,11 +57,11 @@ record VolumeStage(
       Clock clock,
       CloseableStack parts)
       throws SetupException {
-    CatalogMirror mirror = storage.mirror();
+    CatalogCache catalogCache = storage.catalogCache();
     TransactionalCatalog catalog =
-        new MirroredCatalog(
+        new CachedCatalog(
             new ZooKeeperVolumeCatalog(storage.zookeeper(), clock, VolumeId::randomOfSecondKind),
-            mirror);
+            catalogCache);
     NodeAccess access = NodeAccess.open(settings, storage, cluster, parts);
     NodeData data = NodeData.open(settings, storage, cluster, catalog, access, clock, parts);
     VolumePlacer placer = placer(settings, storage, cluster, data);
@@ -71,7 +71,7 @@ record VolumeStage(
             new Hosting(
                 opener,
                 catalog,
-                mirror,
+                catalogCache,
                 access.targets(),
                 data.online(),
                 onOnline,
@@ -91,7 +91,7 @@ record VolumeStage(
         .measurements()
         .register(ServerMetrics.VOLUMES_OPEN, () -> data.online().allHosted().size());
     data.load().measurements().register(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
-    bringOnline(mirror, access, data, hosting, idle, parts);
+    bringOnline(catalogCache, access, data, hosting, idle, parts);
     TargetPortals portals = cluster.portals();
     portals.targets().searchBy(new TargetSearch(access.lists(), hosting)::search);
     VolumeMaintenance upkeep =
@@ -99,7 +99,7 @@ record VolumeStage(
             settings, storage, cluster, catalog, access, data, hosting, clock, parts);
 
     access.qos().start();
-    mirror.watch(access.qos());
+    catalogCache.watch(access.qos());
     portals
         .server()
         .start(
@@ -112,7 +112,7 @@ record VolumeStage(
     Disconnects disconnects =
         new Disconnects(
             access.targets(),
-            mirror,
+            catalogCache,
             storage.zookeeper(),
             cluster.peers().calls(),
             cluster::servers,
@@ -120,7 +120,7 @@ record VolumeStage(
             storage.runtime());
     disconnects.start(access.lists(), cluster.longWork());
     return new VolumeStage(
-        catalog, mirror, access, data, hosting, placer, idle, upkeep, disconnects);
+        catalog, catalogCache, access, data, hosting, placer, idle, upkeep, disconnects);
   }
 
   InternalDisks internalDisks(ClusterStage cluster) {
@@ -177,12 +177,12 @@ record VolumeStage(
             placer,
             data.guard()::beforeOpening,
             storage.runtime());
-    opener.findVolumesBy(storage.mirror()::volumesOf);
+    opener.findVolumesBy(storage.catalogCache()::volumesOf);
     return opener;
   }
 
   private static void bringOnline(
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       NodeAccess access,
       NodeData data,
       Hosting hosting,
@@ -191,7 +191,7 @@ record VolumeStage(
       throws SetupException {
     AccessLists lists = access.lists();
     try {
-      mirror.start();
+      catalogCache.start();
       lists.start();
       access.imports().start();
       access.users().start();
@@ -267,6 +267,6 @@ record VolumeStage(
 
   LimitForecast limitForecast() {
     return new LimitForecast(
-        mirror()::volume, mirror()::lineage, access().imports()::isMirrorStandby);
+        catalogCache()::volume, catalogCache()::lineage, access().imports()::isMirrorStandby);
   }
 }

@@ -100,12 +100,12 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
 
   @Override
   public Optional<Volume> volume(VolumeName name) {
-    return volumes.mirror().volume(name);
+    return volumes.catalogCache().volume(name);
   }
 
   @Override
   public String nameOf(VolumeId id, long viewNumber) {
-    Lineage lineage = volumes.mirror().lineage(id);
+    Lineage lineage = volumes.catalogCache().lineage(id);
     Optional<VolumeId> present =
         lineage.branches().stream()
             .filter(branch -> branch.number() == viewNumber)
@@ -118,12 +118,16 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
   }
 
   private String nameOf(VolumeId id) {
-    return volumes.mirror().volume(id).map(volume -> volume.name().value()).orElse(id.toString());
+    return volumes
+        .catalogCache()
+        .volume(id)
+        .map(volume -> volume.name().value())
+        .orElse(id.toString());
   }
 
   @Override
   public List<PartitionState> partitionsOf(VolumeId lineage) {
-    return volumes.mirror().map(lineage).map(map -> map.unpack().entries()).orElse(List.of());
+    return volumes.catalogCache().map(lineage).map(map -> map.unpack().entries()).orElse(List.of());
   }
 
   @Override
@@ -139,7 +143,7 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
   @Override
   public PlannerFacts plannerFacts(Volume volume) {
     List<ServerId> holders =
-        volumes.mirror().map(volume.lineage()).map(PackedMap::servers).orElse(List.of());
+        volumes.catalogCache().map(volume.lineage()).map(PackedMap::servers).orElse(List.of());
     return new PlannerFacts(
         volumes.data().balance().state().slow().stream()
             .filter(slow -> holders.contains(slow.part().server()))

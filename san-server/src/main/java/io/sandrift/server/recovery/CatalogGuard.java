@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.RestoreChecks;
 import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.store.StoreActivity;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -11,7 +12,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
@@ -45,7 +45,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   private static final VolumeId NO_LINEAGE = new VolumeId(new UUID(0, 0));
 
   private final CatalogCheck check;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final LegacyLineageMigration legacyFiles;
   private final CounterSchedule counterSchedule;
   private final long startedAt = System.nanoTime();
@@ -56,18 +56,18 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
    */
   public CatalogGuard(
       CatalogCheck check,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       LegacyLineageMigration legacyFiles,
       Supplier<StoreActivity> store) {
     this.check = check;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.legacyFiles = legacyFiles;
     this.counterSchedule =
         new CounterSchedule(check, () -> store.get().flushes() + store.get().dirtyBytes());
   }
 
   /**
-   * Called once the mirror is loaded.
+   * Called once the catalog cache is loaded.
    *
    * @param beforeReturn see {@link LegacyLineageMigration#migrate}
    */
@@ -103,7 +103,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   public void beforeCollecting(Lineage lineage) {
     await(save(lineage.id()));
     requireMayFree(lineage.id(), membersOf(lineage.id()));
-    if (mirror.map(lineage.id()).stream()
+    if (catalogCache.map(lineage.id()).stream()
         .anyMatch(map -> map.servers().stream().anyMatch(MissingDisk::isPlaceholder))) {
       throw new CatalogRefusedException(
           "a restored data directory is kept as it is until 'sandrift volume recover'");
@@ -157,7 +157,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   public List<VolumeName> waitingVolumes() {
     return unchecked().isEmpty()
         ? List.of()
-        : mirror.volumes().stream()
+        : catalogCache.volumes().stream()
             .filter(volume -> !mayServe(membersOf(volume.lineage())))
             .map(Volume::name)
             .toList();
@@ -229,12 +229,12 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   }
 
   private Set<ServerId> holders() {
-    return MissingDisk.without(mirror.holders());
+    return MissingDisk.without(catalogCache.holders());
   }
 
-  /** A map that the mirror lacks was placed a moment ago, on servers that run. */
+  /** A map that the catalog cache lacks was placed a moment ago, on servers that run. */
   private Set<ServerId> membersOf(VolumeId lineage) {
-    return MissingDisk.without(mirror.map(lineage).map(PackedMap::servers).orElse(List.of()));
+    return MissingDisk.without(catalogCache.map(lineage).map(PackedMap::servers).orElse(List.of()));
   }
 
   private static void await(CompletableFuture<?> saved) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.recovery;
 
 import io.sandrift.server.recovery.LegacyLineageFiles.Kept;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Volume;
@@ -9,7 +10,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.LineageCopies;
 import io.sandrift.volume.lineage.LineageCopy;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class LegacyLineageMigration {
   private static final int ATTEMPTS = 5;
 
   private final LegacyLineageFiles files;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final LineageCopies copies;
   private final InstantSource clock;
   private final Map<VolumeId, String> obstacles = new ConcurrentSkipListMap<>();
@@ -54,18 +54,18 @@ public final class LegacyLineageMigration {
       Path directory,
       CuratorFramework zookeeper,
       VolumeCatalog catalog,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       InstantSource clock) {
     this.files = new LegacyLineageFiles(directory);
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.clock = clock;
     this.copies =
         new LineageCopies(
             zookeeper,
             catalog,
             id -> {
-              mirror.catchUp();
-              return mirror.volumesOf(id);
+              catalogCache.catchUp();
+              return catalogCache.volumesOf(id);
             });
   }
 
@@ -95,7 +95,7 @@ public final class LegacyLineageMigration {
 
   /** Returns whether ZooKeeper has all that the file knows. */
   private boolean settle(VolumeId id, Kept kept, Consumer<Volume> beforeReturn) throws IOException {
-    if (mirror.volumesOf(id).isEmpty()) {
+    if (catalogCache.volumesOf(id).isEmpty()) {
       return kept.state() == LegacyLineageFiles.State.DELETED;
     }
     LineageCopy present = restoreIfBehind(id, kept, beforeReturn);
@@ -145,7 +145,7 @@ public final class LegacyLineageMigration {
 
   /** Why lineages can't be opened here, one reason for each. */
   List<String> obstacles() {
-    obstacles.keySet().removeIf(id -> mirror.volumesOf(id).isEmpty());
+    obstacles.keySet().removeIf(id -> catalogCache.volumesOf(id).isEmpty());
     return List.copyOf(obstacles.values());
   }
 

@@ -7,6 +7,7 @@ import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -16,7 +17,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.FoldRules;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -52,7 +52,7 @@ public final class RestoredReplicas {
   private final ExtentStore store;
   private final Set<VolumeId> stored;
   private final PartitionMaps maps;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final List<VolumeName> incomplete = new ArrayList<>();
 
   public RestoredReplicas(
@@ -60,13 +60,13 @@ public final class RestoredReplicas {
       ReplicaMetadataStore ledger,
       ExtentStore store,
       PartitionMaps maps,
-      CatalogMirror mirror) {
+      CatalogCache catalogCache) {
     this.self = self;
     this.ledger = ledger;
     this.store = store;
     this.stored = store.volumes();
     this.maps = maps;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
   }
 
   /**
@@ -84,9 +84,9 @@ public final class RestoredReplicas {
    * it after {@link #withdraw}.
    */
   public void forgetDeleted(CuratorFramework zookeeper) {
-    mirror.catchUp();
+    catalogCache.catchUp();
     Set<VolumeId> unlisted = new HashSet<>(stored);
-    mirror.volumes().forEach(volume -> unlisted.remove(volume.lineage()));
+    catalogCache.volumes().forEach(volume -> unlisted.remove(volume.lineage()));
     new DeletionMarks(zookeeper, InstantSource.system()).renew(unlisted, self);
   }
 
@@ -96,24 +96,27 @@ public final class RestoredReplicas {
   }
 
   private String withdraw(BiPredicate<VolumeId, Integer> isOnDisk, boolean isPresent) {
-    mirror.start();
-    if (!mirror.unreadable().isEmpty()) {
+    catalogCache.start();
+    if (!catalogCache.unreadable().isEmpty()) {
       throw new DamagedCatalogException(
           "the data directory is old, and can't be compared with the volumes "
-              + Words.listed(mirror.unreadable().keySet())
+              + Words.listed(catalogCache.unreadable().keySet())
               + ", whose records can't be read; run the version that wrote them");
     }
     Set<VolumeId> done = new HashSet<>();
     List<VolumeName> waiting = new ArrayList<>();
-    for (Volume volume : mirror.volumes()) {
+    for (Volume volume : catalogCache.volumes()) {
       boolean isHere =
           stored.contains(volume.lineage())
-              || mirror.map(volume.lineage()).filter(map -> map.replicasAt(self) > 0).isPresent();
+              || catalogCache
+                  .map(volume.lineage())
+                  .filter(map -> map.replicasAt(self) > 0)
+                  .isPresent();
       if (isHere && done.add(volume.lineage()) && withdraw(volume, isOnDisk, isPresent)) {
         waiting.add(volume.name());
       }
     }
-    mirror.catchUp();
+    catalogCache.catchUp();
     String effect =
         waiting.isEmpty()
             ? "its copies catch up from the other servers"
@@ -138,7 +141,7 @@ public final class RestoredReplicas {
         boolean isIncomplete = mayLackFoldedData(map.volume());
         replaceRecords(volume, map, isIncomplete ? ReplicaRecord.NONE : RestoreDetection.OLD_COPY);
         if (isIncomplete) {
-          mirror.volumesOf(map.volume()).forEach(each -> incomplete.add(each.name()));
+          catalogCache.volumesOf(map.volume()).forEach(each -> incomplete.add(each.name()));
         }
       }
       List<PartitionState> entries =
@@ -168,7 +171,7 @@ public final class RestoredReplicas {
   }
 
   private boolean mayLackFoldedData(VolumeId lineage) {
-    LongPredicate folded = FoldRules.mayHaveBeenFolded(mirror.lineage(lineage));
+    LongPredicate folded = FoldRules.mayHaveBeenFolded(catalogCache.lineage(lineage));
     return store.find(lineage).filter(extents -> extents.mayHaveLayerOf(folded)).isPresent();
   }
 

@@ -13,12 +13,12 @@ import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.FreeSpaceByClass;
@@ -62,7 +62,7 @@ final class DiskServer implements AutoCloseable {
 
   private final Path root;
   private final Disk first;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
 
   DiskServer(String name, Path directory, CuratorFramework zookeeper, HostingServer.Cluster cluster)
       throws Exception {
@@ -81,13 +81,13 @@ final class DiskServer implements AutoCloseable {
     registry = new DiskRegistry(zookeeper, id, () -> {});
     first = Disk.open(Disk.FIRST, data, options);
     disks = new Disks(id, first, registry);
-    mirror = new CatalogMirror(zookeeper);
-    mirror.start();
-    hosting = new HostingServer(id, disks, zookeeper, mirror, cluster, () -> false);
+    catalogCache = new CatalogCache(zookeeper);
+    catalogCache.start();
+    hosting = new HostingServer(id, disks, zookeeper, catalogCache, cluster, () -> false);
     DiskCounters counters = new DiskCounters(zookeeper, id, data);
     arrivals =
         new DiskAdmissionCheck(
-            id, zookeeper, mirror, disks, counters, hosting.hosting, hosting.online);
+            id, zookeeper, catalogCache, disks, counters, hosting.hosting, hosting.online);
     service =
         new DiskService(
             new DiskSetup(
@@ -226,7 +226,7 @@ final class DiskServer implements AutoCloseable {
     service.closeDisks();
     disks.first().stop();
     first.close();
-    mirror.close();
+    catalogCache.close();
     registry.close();
   }
 }

@@ -11,8 +11,8 @@ import io.sandrift.server.store.CopiedStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,13 +104,14 @@ final class ServerProcess implements AutoCloseable {
       }
       zookeeper.start();
     }
-    CatalogMirror mirror = new CatalogMirror(zookeeper);
-    parts.push(mirror);
-    mirror.start();
+    CatalogCache catalogCache = new CatalogCache(zookeeper);
+    parts.push(catalogCache);
+    catalogCache.start();
     for (Disk disk : disks.all()) {
-      reportLosses(disk, mirror);
+      reportLosses(disk, catalogCache);
     }
-    server = new HostingServer(machine.id, disks, zookeeper, mirror, site.cluster, this::hasEnded);
+    server =
+        new HostingServer(machine.id, disks, zookeeper, catalogCache, site.cluster, this::hasEnded);
     parts.push(server);
     server.start();
     isStarted = true;
@@ -129,8 +130,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** As {@code StartupCatalogCheck} and {@code DiskAdmissionCheck} do before a disk is used. */
-  private void reportLosses(Disk disk, CatalogMirror mirror) throws IOException {
-    DiskLosses losses = new DiskLosses(machine.id, zookeeper, mirror, () -> {});
+  private void reportLosses(Disk disk, CatalogCache catalogCache) throws IOException {
+    DiskLosses losses = new DiskLosses(machine.id, zookeeper, catalogCache, () -> {});
     BiPredicate<VolumeId, Integer> isOnIt =
         (lineage, partition) -> machine.locations.diskOf(lineage, partition) == disk.number();
     if (disk.store().log().isDamaged()) {

@@ -27,13 +27,13 @@ import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.replication.repair.DiskScrubs;
+import io.sandrift.volume.cache.CachedCatalog;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.mirror.MirroredCatalog;
 import io.sandrift.volume.partition.PartitionStateWriter;
 import io.sandrift.volume.placement.PlacementCandidates;
 import java.io.IOException;
@@ -84,7 +84,7 @@ public final class HostingServer implements AutoCloseable {
       ServerId id,
       Disks disks,
       CuratorFramework zookeeper,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       Cluster cluster,
       BooleanSupplier hasEnded)
       throws IOException {
@@ -130,15 +130,15 @@ public final class HostingServer implements AutoCloseable {
             new VolumePlacer(zookeeper, List::of, cluster::places, new TrustedCatalog()),
             lineage -> {},
             new ServerRuntime());
-    opener.findVolumesBy(mirror::volumesOf);
+    opener.findVolumesBy(catalogCache::volumesOf);
     VolumeCatalog catalog =
-        new MirroredCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), mirror);
-    online = new OnlineVolumes(mirror, disks, (servers, since) -> false, new ServerRuntime());
+        new CachedCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), catalogCache);
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, new ServerRuntime());
     hosting =
         new Hosting(
             opener,
             catalog,
-            mirror,
+            catalogCache,
             new FakePresentation(),
             online,
             volume -> {},
@@ -148,7 +148,7 @@ public final class HostingServer implements AutoCloseable {
         new Snapshots(
             zookeeper,
             catalog,
-            new Holds(mirror, new Lineages(zookeeper, Clock.systemUTC())),
+            new Holds(catalogCache, new Lineages(zookeeper, Clock.systemUTC())),
             new LocalLineageAccess(online, disks, hosting::flush),
             calls,
             lineage -> false,

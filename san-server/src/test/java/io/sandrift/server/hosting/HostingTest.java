@@ -35,6 +35,8 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.cache.CachedCatalog;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -46,8 +48,6 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.mirror.MirroredCatalog;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
@@ -116,7 +116,7 @@ class HostingTest {
           id -> Optional.empty());
   private TestingServer server;
   private CuratorFramework zookeeper;
-  private CatalogMirror mirror;
+  private CatalogCache catalogCache;
   private VolumeCatalog catalog;
   private Lineages lineages;
   private OnlineVolumes online;
@@ -128,9 +128,10 @@ class HostingTest {
     server = TestZooKeeper.start();
     zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
     zookeeper.start();
-    mirror = new CatalogMirror(zookeeper);
-    mirror.start();
-    catalog = new MirroredCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), mirror);
+    catalogCache = new CatalogCache(zookeeper);
+    catalogCache.start();
+    catalog =
+        new CachedCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), catalogCache);
     lineages = new Lineages(zookeeper, Clock.systemUTC());
     dataDirectory = Disk.open(Disk.FIRST, directory, StoreOptions.DEFAULT);
     store = dataDirectory.store();
@@ -138,7 +139,7 @@ class HostingTest {
 
   @AfterEach
   void stop() throws Exception {
-    mirror.close();
+    catalogCache.close();
     links.close();
     loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).await(10, TimeUnit.SECONDS);
     dataDirectory.close();
@@ -697,7 +698,7 @@ class HostingTest {
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
     Disks disks = OneDisk.of(SELF, dataDirectory);
-    online = new OnlineVolumes(mirror, disks, (servers, since) -> false, new ServerRuntime());
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, new ServerRuntime());
     return new Hosting(
         new VolumeOpener(
             SELF,
@@ -731,7 +732,7 @@ class HostingTest {
             lineage -> {},
             new ServerRuntime()),
         followed,
-        mirror,
+        catalogCache,
         presentation,
         online,
         volume -> told.add(volume.name().value()),

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.CatalogCheck.Result;
 import io.sandrift.server.store.StoreActivity;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -16,7 +17,6 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
@@ -314,13 +314,13 @@ class CatalogCheckTest {
   }
 
   private CatalogGuard guard(CatalogCheck check) {
-    CatalogMirror mirror = new CatalogMirror(zookeeper);
-    running.add(mirror);
-    mirror.start();
+    CatalogCache catalogCache = new CatalogCache(zookeeper);
+    running.add(catalogCache);
+    catalogCache.start();
     LegacyLineageMigration none =
         new LegacyLineageMigration(
-            directory.resolve("none"), zookeeper, catalog(), mirror, InstantSource.system());
-    return new CatalogGuard(check, mirror, none, () -> new StoreActivity(0, 0, 0, false));
+            directory.resolve("none"), zookeeper, catalog(), catalogCache, InstantSource.system());
+    return new CatalogGuard(check, catalogCache, none, () -> new StoreActivity(0, 0, 0, false));
   }
 
   private CatalogCheck open(ServerId id) throws Exception {

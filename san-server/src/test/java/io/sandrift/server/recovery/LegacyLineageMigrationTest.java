@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -20,7 +21,6 @@ import io.sandrift.volume.lineage.LineageCopy;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
@@ -48,7 +48,7 @@ class LegacyLineageMigrationTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private final CuratorFramework zookeeper = ENSEMBLE.client();
-  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
+  private final CatalogCache catalogCache = new CatalogCache(zookeeper);
 
   @TempDir private Path directory;
   private final AtomicLong seconds = new AtomicLong();
@@ -59,13 +59,13 @@ class LegacyLineageMigrationTest {
   private byte[] backup;
 
   @AfterEach
-  void closeMirror() {
-    mirror.close();
+  void closeCache() {
+    catalogCache.close();
   }
 
   @BeforeEach
   void backUpAVolumeWithASnapshot() throws Exception {
-    mirror.start();
+    catalogCache.start();
     db = catalog.create(spec("db")).volume();
     new PartitionMaps(zookeeper)
         .findOrPlace(
@@ -135,7 +135,7 @@ class LegacyLineageMigrationTest {
     catalog.create(spec("test"));
     restoreZooKeeper();
     run("a");
-    assertThat(mirror.volume(clone.id()).orElseThrow().name().value()).startsWith("test-");
+    assertThat(catalogCache.volume(clone.id()).orElseThrow().name().value()).startsWith("test-");
   }
 
   @Test
@@ -159,8 +159,8 @@ class LegacyLineageMigrationTest {
     LegacyLineageMigration files = files(server);
     files.migrate(clone -> {}, () -> true);
     files.requireNoObstacle(db.id());
-    mirror.catchUp();
-    LineageCopy copy = new LineageCopies(zookeeper, catalog, mirror::volumesOf).read(db.id());
+    catalogCache.catchUp();
+    LineageCopy copy = new LineageCopies(zookeeper, catalog, catalogCache::volumesOf).read(db.id());
     try {
       new LegacyLineageFiles(directory.resolve(server))
           .write(
@@ -173,8 +173,9 @@ class LegacyLineageMigrationTest {
   }
 
   private LegacyLineageMigration files(String server) {
-    mirror.catchUp();
-    return new LegacyLineageMigration(directory.resolve(server), zookeeper, catalog, mirror, clock);
+    catalogCache.catchUp();
+    return new LegacyLineageMigration(
+        directory.resolve(server), zookeeper, catalog, catalogCache, clock);
   }
 
   private void restoreZooKeeper() throws Exception {

@@ -3,8 +3,7 @@
  * server writes these records, and the commands read them. They are plain values, and their
  * components are released JSON fields.
  *
- * <p>The work itself is in {@code io.sandrift.server.mirroring}. The package {@code
- * io.sandrift.volume.mirror} is unrelated: it is a server's cache of the catalog.
+ * <p>The work itself is in {@code io.sandrift.server.mirroring}.
  */
 @NullMarked
 package io.sandrift.volume.mirroring;

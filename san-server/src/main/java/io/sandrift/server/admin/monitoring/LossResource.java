@@ -16,9 +16,9 @@ import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.replication.disks.DiskClasses;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.placement.LossForecast;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.ClusterFacts;
@@ -49,7 +49,7 @@ public final class LossResource implements AdminResource {
 
   private final Supplier<ClusterFacts> survey;
   private final Supplier<PlacementTopology> topology;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final DiskService disks;
   private final DiskClasses classes;
   private final PeerQueries peers;
@@ -60,14 +60,14 @@ public final class LossResource implements AdminResource {
   public LossResource(
       Supplier<ClusterFacts> survey,
       Supplier<PlacementTopology> topology,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       DiskService disks,
       DiskClasses classes,
       PeerQueries peers) {
     this.classes = classes;
     this.survey = survey;
     this.topology = topology;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.disks = disks;
     this.peers = peers;
     peers.serve(TOPIC, (from, question) -> contents(question.path("disk").asText()));
@@ -111,8 +111,8 @@ public final class LossResource implements AdminResource {
           .path(volume.id().toString())
           .forEach(p -> onDisk.put(p.asInt(), diskless));
       List<Long> bytes = volume.partitions().stream().map(PartitionFacts::usedBytes).toList();
-      var members = mirror.volumesOf(volume.id());
-      mirror
+      var members = catalogCache.volumesOf(volume.id());
+      catalogCache
           .map(volume.id())
           .filter(map -> !members.isEmpty() && !LineageSpec.of(members).isInTrash())
           .ifPresent(
@@ -195,7 +195,7 @@ public final class LossResource implements AdminResource {
             .put(
                 "capacityBytes", disk.state() == DiskStatus.State.OK ? disk.capacityBytes() : used);
         ObjectNode partitions = view.putObject("partitions");
-        for (LineageSpec lineage : LineageSpec.allOf(mirror.volumes())) {
+        for (LineageSpec lineage : LineageSpec.allOf(catalogCache.volumes())) {
           disks.sharesOf(lineage.id()).stream()
               .filter(share -> share.disk().equals(name))
               .forEach(
@@ -237,7 +237,7 @@ public final class LossResource implements AdminResource {
   private JsonNode names(Set<VolumeId> lineages) {
     return Views.names(
         lineages.stream()
-            .flatMap(id -> mirror.volumesOf(id).stream())
+            .flatMap(id -> catalogCache.volumesOf(id).stream())
             .filter(volume -> !volume.isDeleted())
             .map(volume -> volume.name())
             .sorted()

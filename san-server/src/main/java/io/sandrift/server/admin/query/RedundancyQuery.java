@@ -10,13 +10,13 @@ import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.path.Split;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementTopology;
@@ -96,7 +96,7 @@ public final class RedundancyQuery {
   private final Function<Predicate<VolumeId>, Map<String, VolumeReplicaReport>> own;
   private final PeerQueries peers;
   private final Duration rebuildAfter;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final RedundancyCache assessments = new RedundancyCache();
   private final Causes causes;
 
@@ -108,13 +108,13 @@ public final class RedundancyQuery {
    */
   public RedundancyQuery(
       ServerStatus status,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       HostedLineages volumes,
       Function<Predicate<VolumeId>, Map<String, VolumeReplicaReport>> own,
       Causes causes,
       PeerQueries peers,
       Duration rebuildAfter) {
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.status = status;
     this.volumes = volumes;
     this.causes = causes;
@@ -216,7 +216,7 @@ public final class RedundancyQuery {
   /** Reads the latest volumes and maps, if ZooKeeper answers soon. */
   public void catchUp() {
     try {
-      mirror.catchUp(CATCH_UP_TIMEOUT);
+      catalogCache.catchUp(CATCH_UP_TIMEOUT);
     } catch (CatalogException e) {
       log.debug("Using the volumes as last read: {}", e.getMessage());
     }
@@ -234,7 +234,7 @@ public final class RedundancyQuery {
     long end = System.nanoTime() + timeout.toNanos();
     while (true) {
       try {
-        mirror.catchUp(timeout);
+        catalogCache.catchUp(timeout);
         return status.members().stream().anyMatch(member -> member.id().equals(self))
             ? Optional.empty()
             : Optional.of(
@@ -253,7 +253,7 @@ public final class RedundancyQuery {
 
   /** The volumes whose records can't be read. */
   public Set<VolumeName> unreadable() {
-    return mirror.unreadable().keySet();
+    return catalogCache.unreadable().keySet();
   }
 
   /** Asks the servers; the caller may ask them other things before it looks at the result. */
@@ -295,7 +295,7 @@ public final class RedundancyQuery {
 
   /** Opens a lineage, and asks the servers about its copies. Empty if it has no volume or map. */
   public List<PartitionHealth> copiesOf(VolumeId lineage) {
-    Volume volume = mirror.volumesOf(lineage).stream().findFirst().orElse(null);
+    Volume volume = catalogCache.volumesOf(lineage).stream().findFirst().orElse(null);
     if (volume == null) {
       return List.of();
     }
@@ -318,7 +318,7 @@ public final class RedundancyQuery {
 
   /** How many replicas of partitions the maps have at a server. */
   public long replicasAt(ServerId server) {
-    return mirror.replicasAt(server);
+    return catalogCache.replicasAt(server);
   }
 
   private Map<String, VolumeReplicaReport> reports(JsonNode request) {
@@ -377,7 +377,7 @@ public final class RedundancyQuery {
 
     private List<Redundancy> assessAll() {
       List<Redundancy> all = new ArrayList<>();
-      mirror.volumes().stream()
+      catalogCache.volumes().stream()
           .filter(volume -> !volume.isUnusable())
           .forEach(volume -> of(volume).ifPresent(all::add));
       return all;
@@ -391,20 +391,20 @@ public final class RedundancyQuery {
           .flatMap(lineage -> volumes.hosted(VolumeId.parse(lineage)).stream())
           .flatMap(
               open ->
-                  mirror.volumesOf(open.spec().id()).stream()
+                  catalogCache.volumesOf(open.spec().id()).stream()
                       .max(Comparator.comparingInt(volume -> volume.live().replicas()))
                       .stream())
           .flatMap(volume -> of(volume).stream())
           .anyMatch(Redundancy::lacksOnlyAPrimary);
     }
 
-    /** Empty until the volume is placed. An open volume may know a newer map than the mirror. */
+    /** Empty until the volume is placed. An open volume may know a newer map than the cache. */
     public Optional<Redundancy> of(Volume volume) {
-      Optional<PackedMap> mirrored = mirror.map(volume.lineage());
+      Optional<PackedMap> cached = catalogCache.map(volume.lineage());
       Optional<PartitionMap> open = volumes.hosted(volume.lineage()).map(HostedLineage::map);
-      return open.filter(map -> map.version() > mirrored.map(PackedMap::version).orElse(-1))
+      return open.filter(map -> map.version() > cached.map(PackedMap::version).orElse(-1))
           .map(PackedMap::of)
-          .or(() -> mirrored)
+          .or(() -> cached)
           .map(map -> round().of(volume, map, open.isEmpty()));
     }
 

@@ -7,7 +7,7 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.net.zone.ZoneRisk;
 import io.sandrift.server.net.zone.Zones;
-import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.cache.CatalogCache;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ public final class ZoneQuery {
   public record Zone(String name, List<ServerId> servers, long votes, List<String> risks) {}
 
   private final Zones zones;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final Supplier<Set<ServerId>> running;
   private final Supplier<Optional<EnsembleState>> ensemble;
 
@@ -40,11 +40,11 @@ public final class ZoneQuery {
    */
   public ZoneQuery(
       Zones zones,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       Supplier<Set<ServerId>> running,
       Supplier<Optional<EnsembleState>> ensemble) {
     this.zones = zones;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.running = running;
     this.ensemble = ensemble;
   }
@@ -111,11 +111,11 @@ public final class ZoneQuery {
   }
 
   private List<ZoneRisk.Stored> volumes() {
-    return mirror.volumes().stream()
+    return catalogCache.volumes().stream()
         .filter(volume -> !volume.isDeleted())
         .flatMap(
             volume ->
-                mirror
+                catalogCache
                     .map(volume.lineage())
                     .map(
                         map ->

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.net.zone.Zones;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionState;
 import java.net.InetAddress;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.List;
  * its reads that cross zones. It adds nothing if only one zone is involved, and answers from
  * memory.
  */
-public record SessionZones(Zones zones, CatalogMirror mirror) {
+public record SessionZones(Zones zones, CatalogCache catalogCache) {
 
   ObjectNode addTo(ObjectNode view, SessionInfo session) {
     String server = zones.of(new ServerId(session.server()));
@@ -36,9 +36,9 @@ public record SessionZones(Zones zones, CatalogMirror mirror) {
     ServerId server = new ServerId(session.server());
     boolean isSnapshot = session.volume().contains(":");
     List<PartitionState> partitions =
-        mirror
+        catalogCache
             .volume(new VolumeName(session.volume().split(":", 2)[0]))
-            .flatMap(volume -> mirror.map(volume.lineage()))
+            .flatMap(volume -> catalogCache.map(volume.lineage()))
             .map(map -> map.unpack().entries())
             .orElse(List.of());
     long fetched =

@@ -8,6 +8,7 @@ import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
@@ -18,7 +19,6 @@ import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -39,7 +39,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Snapshots snapshots;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final ImportMarks imports;
   private final Consumer<Volume> spaceCheck;
   private final InstantSource clock;
@@ -49,12 +49,12 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
    */
   public Clones(
       Snapshots snapshots,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       ImportMarks imports,
       Consumer<Volume> spaceCheck,
       InstantSource clock) {
     this.snapshots = snapshots;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.imports = imports;
     this.spaceCheck = spaceCheck;
     this.clock = clock;
@@ -108,10 +108,10 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
 
   @Override
   public Listing list() {
-    mirror.catchUp();
+    catalogCache.catchUp();
     Instant since = clock.instant().minus(LISTED);
     return Listing.all(
-        mirror.volumes().stream()
+        catalogCache.volumes().stream()
             .filter(
                 volume ->
                     !volume.isClone() && !volume.isDeleted() && !volume.status().origin().isEmpty())
@@ -122,7 +122,9 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
 
   private boolean lacksSource(Volume clone) {
     PendingCopy copy = clone.status().copy();
-    return copy != null && !copy.hasCopiedAll() && CloneCopier.sourceOf(copy, mirror).isEmpty();
+    return copy != null
+        && !copy.hasCopiedAll()
+        && CloneCopier.sourceOf(copy, catalogCache).isEmpty();
   }
 
   /**
@@ -134,11 +136,11 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
       return operation(clone, false);
     }
     try {
-      mirror.catchUp(CATCH_UP_TIMEOUT);
+      catalogCache.catchUp(CATCH_UP_TIMEOUT);
     } catch (CatalogException unknown) {
       return operation(clone, false);
     }
-    Volume now = mirror.volume(clone.id()).orElse(clone);
+    Volume now = catalogCache.volume(clone.id()).orElse(clone);
     return operation(now, lacksSource(now));
   }
 

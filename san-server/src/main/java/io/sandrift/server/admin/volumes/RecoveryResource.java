@@ -14,11 +14,11 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.LineageDamage;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.redundancy.ForcedRecovery;
@@ -126,7 +126,7 @@ public final class RecoveryResource implements AdminResource {
 
   /** Extends {@code others} with the field {@code damaged} for volumes that may have lost data. */
   public static Function<Volume, ObjectNode> addedTo(
-      Function<Volume, ObjectNode> others, DamageMarks marks, CatalogMirror mirror) {
+      Function<Volume, ObjectNode> others, DamageMarks marks, CatalogCache catalogCache) {
     return volume -> {
       ObjectNode fields = others.apply(volume);
       LineageDamage damage = marks.cached(volume.lineage());
@@ -134,7 +134,7 @@ public final class RecoveryResource implements AdminResource {
       boolean isDamaged =
           !fields.has("import")
               && !damage.equals(LineageDamage.NONE)
-              && damage.affects(mirror.lineage(volume.lineage()), volume.id());
+              && damage.affects(catalogCache.lineage(volume.lineage()), volume.id());
       return isDamaged ? fields.put("damaged", true) : fields;
     };
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -7,7 +8,6 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,12 +53,12 @@ public final class Holds {
     List<Hold> of(Volume volume, SnapshotPoint snapshot, boolean isFresh);
   }
 
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final Lineages lineages;
   private final List<Holders> others = new CopyOnWriteArrayList<>();
 
-  public Holds(CatalogMirror mirror, Lineages lineages) {
-    this.mirror = mirror;
+  public Holds(CatalogCache catalogCache, Lineages lineages) {
+    this.catalogCache = catalogCache;
     this.lineages = lineages;
   }
 
@@ -110,7 +110,7 @@ public final class Holds {
 
   /** All holders, with the clones that this server knows. Doesn't block. */
   public Holders holders() {
-    Holders clones = ofClones(mirror.volumes());
+    Holders clones = ofClones(catalogCache.volumes());
     return (volume, snapshot, isFresh) ->
         Stream.concat(Stream.of(clones), others.stream())
             .flatMap(each -> each.of(volume, snapshot, isFresh).stream())
@@ -121,7 +121,7 @@ public final class Holds {
    * @throws LineageException if the snapshot has such a hold
    */
   public void requireNone(Volume volume, SnapshotPoint snapshot, Predicate<Hold> which) {
-    mirror.catchUp();
+    catalogCache.catchUp();
     for (Hold hold : holders().of(volume, snapshot, true)) {
       if (which.test(hold)) {
         throw hold.refusal(new SnapshotName(volume.name(), snapshot.name()));

@@ -6,10 +6,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -26,51 +26,51 @@ public final class SnapshotSweeper implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
   private final Holds holds;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final ServerId self;
   private final Supplier<List<Member>> members;
   private final Worker thread;
 
   public SnapshotSweeper(
       Holds holds,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       ServerId self,
       Supplier<List<Member>> members,
       ServerRuntime runtime) {
     this.thread = runtime.deferrableWorker("sweeper");
     this.holds = holds;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.self = self;
     this.members = members;
   }
 
   public void start() {
     OnDemandTask rounds = thread.whileNeeded(PAUSE, this::round);
-    mirror.watchLineages(lineage -> rounds.wake());
+    catalogCache.watchLineages(lineage -> rounds.wake());
   }
 
   private boolean round() {
     List<ServerId> running = members.get().stream().map(Member::id).toList();
     try {
       // A record that can't be read may be a holder.
-      if (Membership.isFirst(self, running) && mirror.unreadable().isEmpty()) {
+      if (Membership.isFirst(self, running) && catalogCache.unreadable().isEmpty()) {
         sweep();
       }
     } catch (CatalogException e) {
       log.debug("Helper snapshots are swept later: {}", e.getMessage());
     }
-    return mirror.lineages().stream()
+    return catalogCache.lineages().stream()
         .flatMap(lineage -> lineage.points().stream())
         .anyMatch(Holds::isHelper);
   }
 
   void sweep() {
-    mirror.catchUp();
+    catalogCache.catchUp();
     Holds.Holders known = holds.holders();
-    for (Lineage lineage : mirror.lineages()) {
+    for (Lineage lineage : catalogCache.lineages()) {
       for (SnapshotPoint point : lineage.points()) {
         if (Holds.isHelper(point) && !point.isPublished()) {
-          mirror
+          catalogCache
               .volume(point.volume())
               .filter(volume -> known.of(volume, point, false).isEmpty())
               .ifPresent(volume -> holds.sweep(volume, point::equals));

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.snapshot.Holds;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
@@ -11,7 +12,6 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PackedMap;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public final class Trash {
 
   private final VolumeTransitions transitions;
   private final Lineages lineages;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final Duration retention;
   private final Runnable requireCurrentCatalog;
   private final Consumer<VolumeId> onPurged;
@@ -51,14 +51,14 @@ public final class Trash {
   public Trash(
       VolumeTransitions transitions,
       Lineages lineages,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       Duration retention,
       Runnable requireCurrentCatalog,
       Consumer<VolumeId> onPurged,
       Supplier<List<String>> prefixes) {
     this.transitions = transitions;
     this.lineages = lineages;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.retention = retention;
     this.requireCurrentCatalog = requireCurrentCatalog;
     this.onPurged = onPurged;
@@ -76,8 +76,8 @@ public final class Trash {
 
   /** The volumes that can be restored, the longest deleted first. */
   public List<Volume> list() {
-    mirror.catchUp();
-    return PurgeRules.oldestFirst(mirror.deleted());
+    catalogCache.catchUp();
+    return PurgeRules.oldestFirst(catalogCache.deleted());
   }
 
   /**
@@ -140,7 +140,7 @@ public final class Trash {
    * lost. Doesn't block.
    */
   public List<Volume> unheld(List<Volume> deleted) {
-    Holds.Holders clones = Holds.ofClones(mirror.volumes());
+    Holds.Holders clones = Holds.ofClones(catalogCache.volumes());
     return deleted.stream()
         .filter(volume -> volume.deletion().keepsSnapshots() || refusal(volume, clones).isEmpty())
         .toList();
@@ -152,15 +152,15 @@ public final class Trash {
    * @throws LineageException if a clone holds one of the volume's snapshots
    */
   public void requireUnheld(Volume volume) {
-    mirror.catchUp();
-    Optional<LineageException> refusal = refusal(volume, Holds.ofClones(mirror.volumes()));
+    catalogCache.catchUp();
+    Optional<LineageException> refusal = refusal(volume, Holds.ofClones(catalogCache.volumes()));
     if (refusal.isPresent()) {
       throw refusal.get();
     }
   }
 
   private Optional<LineageException> refusal(Volume volume, Holds.Holders clones) {
-    return mirror.lineage(volume.lineage()).snapshotsOf(volume.id()).stream()
+    return catalogCache.lineage(volume.lineage()).snapshotsOf(volume.id()).stream()
         .flatMap(
             point ->
                 clones.of(volume, point, false).stream()
@@ -188,13 +188,13 @@ public final class Trash {
    */
   public void purgeLostWith(ServerId server, Predicate<ServerId> hasLeft) {
     for (Volume volume : whollyInTrashAt(server)) {
-      if (mirror.map(volume.lineage()).stream()
+      if (catalogCache.map(volume.lineage()).stream()
           .flatMap(map -> map.distinctEntries().stream())
           .anyMatch(entry -> entry.inSync().stream().allMatch(hasLeft.or(server::equals)))) {
         purgeFor(server, volume);
       }
     }
-    mirror.catchUp();
+    catalogCache.catchUp();
   }
 
   /**
@@ -207,7 +207,7 @@ public final class Trash {
   public void fitWithout(ServerId server, Set<ServerId> running, Predicate<ServerId> isRemoved) {
     for (Volume volume : whollyInTrashAt(server)) {
       Set<ServerId> staying = new HashSet<>(running);
-      mirror.map(volume.lineage()).map(PackedMap::servers).ifPresent(staying::addAll);
+      catalogCache.map(volume.lineage()).map(PackedMap::servers).ifPresent(staying::addAll);
       staying.removeIf(isRemoved.or(server::equals).or(MissingDisk::isPlaceholder));
       try {
         transitions.limitReplicas(volume, Math.max(1, staying.size()));
@@ -215,16 +215,19 @@ public final class Trash {
         log.debug("Volume '{}' keeps its replicas: {}", volume.name(), e.getMessage());
       }
     }
-    mirror.catchUp();
+    catalogCache.catchUp();
   }
 
   /** Lineages with a volume in use are left out: their copies stay anyway. */
   private List<Volume> whollyInTrashAt(ServerId server) {
     return list().stream()
-        .filter(volume -> PurgeRules.isWhollyInTrash(mirror.volumesOf(volume.lineage())))
+        .filter(volume -> PurgeRules.isWhollyInTrash(catalogCache.volumesOf(volume.lineage())))
         .filter(
             volume ->
-                mirror.map(volume.lineage()).filter(map -> map.replicasAt(server) > 0).isPresent())
+                catalogCache
+                    .map(volume.lineage())
+                    .filter(map -> map.replicasAt(server) > 0)
+                    .isPresent())
         .toList();
   }
 

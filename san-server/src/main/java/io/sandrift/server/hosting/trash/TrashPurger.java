@@ -4,11 +4,11 @@ import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
@@ -42,7 +42,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
 
   private final Trash trash;
   private final TrashSpace space;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final Supplier<List<DiskFill>> disks;
   private final BooleanSupplier isFirst;
   private final InstantSource clock;
@@ -55,7 +55,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   public TrashPurger(
       Trash trash,
       TrashSpace space,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       Supplier<List<DiskFill>> disks,
       BooleanSupplier isFirst,
       InstantSource clock,
@@ -64,15 +64,16 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
     this.rounds = thread.whileNeeded(PAUSE, this::runOnce);
     this.trash = trash;
     this.space = space;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.disks = disks;
     this.isFirst = isFirst;
     this.clock = clock;
   }
 
   public void start() {
-    mirror.watch(this);
-    mirror.watchLineages(lineage -> mirror.volumesOf(lineage.id()).forEach(this::added));
+    catalogCache.watch(this);
+    catalogCache.watchLineages(
+        lineage -> catalogCache.volumesOf(lineage.id()).forEach(this::added));
   }
 
   @Override
@@ -117,7 +118,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
         withoutLastSnapshot()
             .forEach(volume -> trash.purge(volume, "its last snapshot is deleted"));
       }
-      return mirror.deleted().stream().anyMatch(Volume::isInTrash)
+      return catalogCache.deleted().stream().anyMatch(Volume::isInTrash)
           || !withoutLastSnapshot().isEmpty();
     } catch (CatalogException | LineageException e) {
       log.debug("The trash is purged later: {}", e.getMessage());
@@ -170,15 +171,15 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   }
 
   private List<Volume> inTrash() {
-    return trash.unheld(PurgeRules.oldestFirst(mirror.deleted()));
+    return trash.unheld(PurgeRules.oldestFirst(catalogCache.deleted()));
   }
 
   private List<Volume> withoutLastSnapshot() {
-    return mirror.deleted().stream()
+    return catalogCache.deleted().stream()
         .filter(
             volume ->
                 !volume.isInTrash()
-                    && !PurgeRules.hasSnapshots(mirror.lineage(volume.lineage()), volume))
+                    && !PurgeRules.hasSnapshots(catalogCache.lineage(volume.lineage()), volume))
         .toList();
   }
 

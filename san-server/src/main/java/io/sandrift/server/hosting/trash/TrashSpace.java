@@ -1,9 +1,9 @@
 package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -26,7 +26,7 @@ public final class TrashSpace {
   /** How long a purge may take to show in a store's usage. */
   static final Duration SETTLING_TIME = Duration.ofSeconds(2);
 
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final ToLongFunction<VolumeId> storedBytes;
   private final LongSupplier nanoTime;
 
@@ -39,8 +39,8 @@ public final class TrashSpace {
    * @param storedBytes of a lineage, in this server's store
    */
   public TrashSpace(
-      CatalogMirror mirror, ToLongFunction<VolumeId> storedBytes, LongSupplier nanoTime) {
-    this.mirror = mirror;
+      CatalogCache catalogCache, ToLongFunction<VolumeId> storedBytes, LongSupplier nanoTime) {
+    this.catalogCache = catalogCache;
     this.storedBytes = storedBytes;
     this.nanoTime = nanoTime;
     this.settledByNanos = nanoTime.getAsLong();
@@ -65,25 +65,25 @@ public final class TrashSpace {
     if (countsAsFree(lineage)) {
       return Long.MAX_VALUE;
     }
-    return mirror.volumesOf(lineage).stream().filter(Volume::isInTrash).count();
+    return catalogCache.volumesOf(lineage).stream().filter(Volume::isInTrash).count();
   }
 
   private Stream<VolumeId> deletedLineages() {
-    return mirror.deleted().stream().map(Volume::lineage).distinct();
+    return catalogCache.deleted().stream().map(Volume::lineage).distinct();
   }
 
   private boolean countsAsFree(VolumeId lineage) {
-    return PurgeRules.isWhollyInTrash(mirror.volumesOf(lineage));
+    return PurgeRules.isWhollyInTrash(catalogCache.volumesOf(lineage));
   }
 
   /** What purging just this volume is sure to free on a disk. */
   long bytesOf(Volume volume, DiskFill disk) {
-    boolean isAlone = volume.isUnusable() && mirror.volumesOf(volume.lineage()).size() == 1;
+    boolean isAlone = volume.isUnusable() && catalogCache.volumesOf(volume.lineage()).size() == 1;
     return isAlone ? disk.storedBytes().applyAsLong(volume.lineage()) : 0;
   }
 
   private boolean isAtAny(Volume volume, Collection<ServerId> servers) {
-    return mirror
+    return catalogCache
         .map(volume.lineage())
         .filter(map -> servers.stream().anyMatch(server -> map.replicasAt(server) > 0))
         .isPresent();
@@ -94,7 +94,7 @@ public final class TrashSpace {
    * already, so only the rest can help.
    */
   public void askForCopies(Collection<ServerId> servers) {
-    if (mirror.deleted().stream().anyMatch(volume -> isInTheWayOfCopies(volume, servers))) {
+    if (catalogCache.deleted().stream().anyMatch(volume -> isInTheWayOfCopies(volume, servers))) {
       askedForCopies.addAll(servers);
     }
   }
@@ -129,7 +129,7 @@ public final class TrashSpace {
   long bytesBeingFreed(DiskFill disk) {
     purgedAtNanos.values().removeIf(this::isOverdue);
     return purgedAtNanos.keySet().stream()
-        .filter(lineage -> mirror.volumesOf(lineage).isEmpty())
+        .filter(lineage -> catalogCache.volumesOf(lineage).isEmpty())
         .mapToLong(disk.storedBytes())
         .sum();
   }

@@ -16,6 +16,7 @@ import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.server.net.peer.Feature;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -23,7 +24,6 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.text.Words;
@@ -46,7 +46,7 @@ public record Site(
     ServerId self,
     Membership membership,
     VolumeCatalog catalog,
-    CatalogMirror cache,
+    CatalogCache cache,
     VolumeTransitions transitions,
     Snapshots snapshots,
     InternalDisks disks,

@@ -3,11 +3,11 @@ package io.sandrift.server.node.setup;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.hosting.SingleCopyLosses;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
@@ -34,7 +34,7 @@ final class DirectoryLoss {
 
   /** Describes the loss. Blocks on ZooKeeper. */
   static String of(ServerId server, CuratorFramework zookeeper) {
-    try (CatalogMirror catalog = new CatalogMirror(zookeeper);
+    try (CatalogCache catalog = new CatalogCache(zookeeper);
         DiskRegistry disks = new DiskRegistry(zookeeper, server, () -> {})) {
       DirectoryLoss loss = new DirectoryLoss(server, disks.hasAddedDisks());
       catalog.start();
@@ -52,7 +52,7 @@ final class DirectoryLoss {
 
   /** Marks the single copies as damaged, and counts the loss in their maps. Blocks on ZooKeeper. */
   static void count(ServerId server, CuratorFramework zookeeper) {
-    try (CatalogMirror catalog = new CatalogMirror(zookeeper);
+    try (CatalogCache catalog = new CatalogCache(zookeeper);
         DiskRegistry disks = new DiskRegistry(zookeeper, server, () -> {})) {
       catalog.start();
       DamageMarks damage = new DamageMarks(zookeeper);

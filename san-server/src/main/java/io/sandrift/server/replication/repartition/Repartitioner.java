@@ -11,11 +11,11 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.reconcile.MoveOrders;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -100,7 +100,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
 
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
   private final PlanRecords records;
   private final InstantSource clock;
   private final RepartitionAgent agent;
@@ -135,9 +135,9 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
       PartitionMaps maps,
       PlanRecords records,
       Servers servers,
-      CatalogMirror mirror,
+      CatalogCache catalogCache,
       InstantSource clock) {
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
     this.self = local.self();
     this.members = servers.members();
     this.catalog = catalog;
@@ -321,12 +321,12 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   }
 
   private List<Move> moves(Plan plan, BiPredicate<Move, PartitionState> counts) {
-    mirror.catchUp();
+    catalogCache.catchUp();
     Map<VolumeId, Optional<PartitionMap>> known = new HashMap<>();
     List<Move> made = new ArrayList<>();
     for (Move move : plan.moves()) {
       Optional<PartitionMap> map =
-          known.computeIfAbsent(move.volumeId(), id -> mirror.map(id).map(PackedMap::unpack));
+          known.computeIfAbsent(move.volumeId(), id -> catalogCache.map(id).map(PackedMap::unpack));
       if (map.isPresent() && counts.test(move, map.get().entry(move.partition()))) {
 
         made.add(move);

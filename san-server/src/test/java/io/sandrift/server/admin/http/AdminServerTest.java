@@ -26,12 +26,12 @@ import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.balance.Standings;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.space.ClusterSpace;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -78,7 +78,7 @@ class AdminServerTest {
 
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
-  private final CatalogMirror mirror = new CatalogMirror(ENSEMBLE.client());
+  private final CatalogCache catalogCache = new CatalogCache(ENSEMBLE.client());
   private final FakeVolumes volumes = new FakeVolumes();
   private final FakePeers peers = new FakePeers();
   private final HttpClient http =
@@ -87,7 +87,7 @@ class AdminServerTest {
 
   @BeforeEach
   void start() throws Exception {
-    mirror.start();
+    catalogCache.start();
     server =
         OpenServers.at(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), resources());
     server.start();
@@ -96,7 +96,7 @@ class AdminServerTest {
   @AfterEach
   void stop() {
     server.close();
-    mirror.close();
+    catalogCache.close();
   }
 
   @Test
@@ -508,7 +508,7 @@ class AdminServerTest {
   private static JsonNode description() {
     List<AdminResource> all =
         new ArrayList<>(
-            resources(new FakeVolumes(), new FakePeers(), new CatalogMirror(ENSEMBLE.client())));
+            resources(new FakeVolumes(), new FakePeers(), new CatalogCache(ENSEMBLE.client())));
     all.add(new ApiResource());
     AdminRoutes routes = new AdminRoutes();
     all.forEach(resource -> resource.routes(routes));
@@ -528,11 +528,11 @@ class AdminServerTest {
   }
 
   private List<AdminResource> resources() {
-    return resources(volumes, peers, mirror);
+    return resources(volumes, peers, catalogCache);
   }
 
   private static List<AdminResource> resources(
-      FakeVolumes volumes, FakePeers peers, CatalogMirror mirror) {
+      FakeVolumes volumes, FakePeers peers, CatalogCache catalogCache) {
     FakeServer status = new FakeServer();
     UsageQuery usageQuery = new UsageQuery(status, volumes, volumes::list, new PeerQueries(peers));
     ReplicaAdmission admission =
@@ -548,7 +548,7 @@ class AdminServerTest {
     RedundancyQuery redundancies =
         new RedundancyQuery(
             status,
-            mirror,
+            catalogCache,
             volumes,
             asked -> Map.of(),
             new RedundancyQuery.Causes(

@@ -9,6 +9,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -22,7 +23,6 @@ import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
@@ -47,26 +47,27 @@ class HoldsTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private final CuratorFramework zookeeper = ENSEMBLE.client();
-  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
+  private final CatalogCache catalogCache = new CatalogCache(zookeeper);
   private final Lineages lineages = new Lineages(zookeeper, CLOCK);
   private final VolumeTransitions transitions = new VolumeTransitions(zookeeper, CLOCK);
-  private final Holds holds = new Holds(mirror, lineages);
+  private final Holds holds = new Holds(catalogCache, lineages);
   private final VolumeId cloneId = VolumeId.randomOfSecondKind();
   private final SnapshotName helper = SnapshotName.parse("db:clone-" + cloneId);
   private final Trash trash =
-      new Trash(transitions, lineages, mirror, Duration.ofDays(1), () -> {}, id -> {}, List::of);
+      new Trash(
+          transitions, lineages, catalogCache, Duration.ofDays(1), () -> {}, id -> {}, List::of);
   private Volume db;
 
   @BeforeEach
   void takeASnapshot() throws Exception {
-    mirror.start();
+    catalogCache.start();
     db = placed("db");
     take(MONDAY, "");
   }
 
   @AfterEach
   void close() {
-    mirror.close();
+    catalogCache.close();
   }
 
   @Test
@@ -95,8 +96,8 @@ class HoldsTest {
   }
 
   private String stateOfCopy(Volume clone) {
-    mirror.catchUp();
-    return new Clones(null, mirror, null, any -> {}, CLOCK)
+    catalogCache.catchUp();
+    return new Clones(null, catalogCache, null, any -> {}, CLOCK)
         .addedTo(any -> JsonNodeFactory.instance.objectNode())
         .apply(clone)
         .at("/copy/state")
@@ -189,7 +190,7 @@ class HoldsTest {
 
   private void sweep() {
     try (SnapshotSweeper sweeper =
-        new SnapshotSweeper(holds, mirror, SERVERS.get(0), List::of, new ServerRuntime())) {
+        new SnapshotSweeper(holds, catalogCache, SERVERS.get(0), List::of, new ServerRuntime())) {
       sweeper.sweep();
     }
   }

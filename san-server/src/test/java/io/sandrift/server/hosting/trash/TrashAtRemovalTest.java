@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
@@ -12,7 +13,6 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
@@ -38,17 +38,17 @@ class TrashAtRemovalTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private final CuratorFramework zookeeper = ENSEMBLE.client();
-  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
+  private final CatalogCache catalogCache = new CatalogCache(zookeeper);
   private Trash trash;
 
   @BeforeEach
   void start() throws Exception {
-    mirror.start();
+    catalogCache.start();
     trash =
         new Trash(
             new VolumeTransitions(zookeeper, CLOCK),
             new Lineages(zookeeper, CLOCK),
-            mirror,
+            catalogCache,
             Duration.ofDays(1),
             () -> {},
             id -> {},
@@ -57,7 +57,7 @@ class TrashAtRemovalTest {
 
   @AfterEach
   void close() {
-    mirror.close();
+    catalogCache.close();
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -19,7 +20,6 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
@@ -41,7 +41,7 @@ class TrashTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private final CuratorFramework zookeeper = ENSEMBLE.client();
-  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
+  private final CatalogCache catalogCache = new CatalogCache(zookeeper);
   private Trash trash;
   private TrashSpace space;
   private Volume db;
@@ -51,31 +51,31 @@ class TrashTest {
 
   @BeforeEach
   void fillTheTrash() throws Exception {
-    mirror.start();
+    catalogCache.start();
     Lineages lineages = new Lineages(zookeeper, CLOCK);
     VolumeTransitions transitions = new VolumeTransitions(zookeeper, CLOCK);
     trash =
         new Trash(
             transitions,
             lineages,
-            mirror,
+            catalogCache,
             Duration.ofDays(1),
             this::requireCurrent,
             id -> {},
             List::of);
-    space = new TrashSpace(mirror, id -> 100, () -> nanos);
+    space = new TrashSpace(catalogCache, id -> 100, () -> nanos);
     db = trash.delete(placed("db"), false, false).orElseThrow();
     placed("origin");
     SnapshotName monday = SnapshotName.parse("origin:monday");
     lineages.finish(lineages.begin(List.of(monday), "", any -> {}), Labels.NONE);
     clone =
         trash.delete(lineages.clone(monday, spec("clone")).volume(), false, false).orElseThrow();
-    mirror.catchUp();
+    catalogCache.catchUp();
   }
 
   @AfterEach
   void close() {
-    mirror.close();
+    catalogCache.close();
   }
 
   @Test
@@ -88,7 +88,7 @@ class TrashTest {
   @Test
   void aWriteWithoutSpacePurgesWhatCountsAsFreeToo() {
     trash.purge(clone, "it isn't needed");
-    mirror.catchUp();
+    catalogCache.catchUp();
     purgeOnce(refusing(db));
     assertThat(trash.list()).isEmpty();
   }
@@ -128,7 +128,7 @@ class TrashTest {
   @Test
   void whatIsPurgedButNotYetFreedIsNoReasonToPurgeMore() {
     purgeOnce(950);
-    mirror.catchUp();
+    catalogCache.catchUp();
     nanos += TrashSpace.SETTLING_TIME.toNanos();
     purgeOnce(950);
     assertThat(trash.list()).containsExactly(clone);
@@ -141,7 +141,7 @@ class TrashTest {
   @Test
   void aWaitingWritePurgesMoreOnlyAfterTheLastPurgeHadTimeToHelp() {
     purgeOnce(refusing(db, clone));
-    mirror.catchUp();
+    catalogCache.catchUp();
     purgeOnce(refusing(clone));
     nanos += TrashSpace.SETTLING_TIME.toNanos();
     purgeOnce();
@@ -158,7 +158,7 @@ class TrashTest {
         new Trash(
             new VolumeTransitions(zookeeper, behind),
             new Lineages(zookeeper, behind),
-            mirror,
+            catalogCache,
             Duration.ofDays(1),
             () -> {},
             id -> {},
@@ -176,7 +176,7 @@ class TrashTest {
         new Trash(
             new VolumeTransitions(zookeeper, CLOCK),
             lineages,
-            mirror,
+            catalogCache,
             Duration.ZERO,
             () -> {},
             id -> {},
@@ -207,7 +207,7 @@ class TrashTest {
 
   private TrashPurger purger(DiskFill... disks) {
     return new TrashPurger(
-        trash, space, mirror, () -> List.of(disks), () -> true, CLOCK, new ServerRuntime());
+        trash, space, catalogCache, () -> List.of(disks), () -> true, CLOCK, new ServerRuntime());
   }
 
   private static DiskFill refusing(Volume... stored) {

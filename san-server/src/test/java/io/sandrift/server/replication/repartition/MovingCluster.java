@@ -23,12 +23,12 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.reconcile.FreeSpace;
 import io.sandrift.server.replication.reconcile.Reconciler;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.repartition.PlanRecords;
 import io.sandrift.volume.space.Fullness;
@@ -147,7 +147,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
     volatile boolean isSilent;
 
     private volatile boolean isGone;
-    private final CatalogMirror mirror;
+    private final CatalogCache catalogCache;
 
     private Server(ServerId id, Path directory) throws Exception {
       this.id = id;
@@ -158,8 +158,8 @@ final class MovingCluster implements ClusterView, AutoCloseable {
       host = storage.logIn("host at " + id);
       PeerCalls calls = peers.at(id);
       MovingCluster cluster = MovingCluster.this;
-      mirror = new CatalogMirror(zookeeper);
-      mirror.start();
+      catalogCache = new CatalogCache(zookeeper);
+      catalogCache.start();
       repartitioner =
           new Repartitioner(
               new Repartitioner.Local(id, this, this, new ServerRuntime()),
@@ -173,7 +173,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
                   cluster::isDraining,
                   diskClass -> Set.of(),
                   server -> 1),
-              mirror,
+              catalogCache,
               InstantSource.system());
       storage.replication.setThrottle(repartitioner.resyncPace());
       reconciler =
@@ -205,7 +205,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
       isGone = true;
       reconciler.close();
       repartitioner.close();
-      mirror.close();
+      catalogCache.close();
       storage.close();
     }
 

@@ -1,4 +1,4 @@
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import static io.sandrift.volume.catalog.LineageMembers.LINEAGES;
 import static io.sandrift.volume.catalog.ZooKeeperVolumeCatalog.MAPS;
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads changed volume records, partition maps and lineages (snapshot trees) from ZooKeeper into
- * the {@link CatalogMirror}, a server's in-memory cache of them. A volume's map and lineage are
- * read after its record, so they are never older than the record.
+ * the {@link CatalogCache}, a server's in-memory cache of them. A volume's map and lineage are read
+ * after its record, so they are never older than the record.
  */
 final class CatalogReader implements ZnodeWatch.Reader {
   static final List<String> ROOTS = List.of(VOLUMES, MAPS, LINEAGES);
@@ -45,12 +45,12 @@ final class CatalogReader implements ZnodeWatch.Reader {
   private static final Logger log = LoggerFactory.getLogger(CatalogReader.class);
 
   private final CuratorFramework zookeeper;
-  private final MirrorContents contents;
-  private final MirrorListeners listeners;
+  private final CacheContents contents;
+  private final CacheListeners listeners;
   private final BulkMapReader maps;
   private volatile Duration pause = MAP_INTERVAL;
 
-  CatalogReader(CuratorFramework zookeeper, MirrorContents contents, MirrorListeners listeners) {
+  CatalogReader(CuratorFramework zookeeper, CacheContents contents, CacheListeners listeners) {
     this.zookeeper = zookeeper;
     this.contents = contents;
     this.listeners = listeners;

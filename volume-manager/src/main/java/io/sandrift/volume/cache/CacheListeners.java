@@ -1,4 +1,4 @@
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.VolumeListener;
@@ -14,18 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies the listeners of the {@link CatalogMirror} of its changes. A listener that throws
- * doesn't affect other listeners. Used on the thread {@code catalog}.
+ * Notifies the listeners of the {@link CatalogCache} of its changes. A listener that throws doesn't
+ * affect other listeners. Used on the thread {@code catalog}.
  */
-final class MirrorListeners {
-  private static final Logger log = LoggerFactory.getLogger(MirrorListeners.class);
+final class CacheListeners {
+  private static final Logger log = LoggerFactory.getLogger(CacheListeners.class);
 
   final Set<VolumeListener> ofVolumes = new LinkedHashSet<>();
   final List<Consumer<PackedMap>> ofMaps = new CopyOnWriteArrayList<>();
   final List<Consumer<Lineage>> ofLineages = new ArrayList<>();
 
   /** Lineages come first, so that a clone's branch is known before the clone. */
-  void notifyOf(MirrorContents.Differences differences) {
+  void notifyOf(CacheContents.Differences differences) {
     ofLineages.forEach(listener -> notifyEach(differences.lineages(), listener));
     ofVolumes.forEach(
         listener -> notifyEach(differences.volumes(), change -> change.accept(listener)));

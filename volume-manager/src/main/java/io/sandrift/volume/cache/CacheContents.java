@@ -1,4 +1,4 @@
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DamagedCatalogException;
@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory data of the {@link CatalogMirror}: volumes, partition maps and lineages, with their
+ * The in-memory data of the {@link CatalogCache}: volumes, partition maps and lineages, with their
  * indexes. A map or record that becomes unreadable stays as it was last read. Safe for all threads;
  * no I/O.
  */
-final class MirrorContents {
+final class CacheContents {
   /** The changes that a batch has made. */
   record Differences(
       List<Consumer<VolumeListener>> volumes, List<PackedMap> maps, List<Lineage> lineages) {}

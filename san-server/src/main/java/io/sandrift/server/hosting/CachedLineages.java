@@ -4,13 +4,13 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,12 +21,12 @@ import java.util.function.Consumer;
  * opening it. It answers from this server's cached copy of the catalog and from its stores, and has
  * no state of its own.
  */
-record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLineages {
+record CachedLineages(CatalogCache catalogCache, Disks disks) implements KnownLineages {
 
   @Override
   public Optional<KnownLineage> find(VolumeId id) {
-    List<Volume> members = mirror.volumesOf(id);
-    return mirror
+    List<Volume> members = catalogCache.volumesOf(id);
+    return catalogCache
         .map(id)
         .filter(map -> !members.isEmpty())
         .map(
@@ -52,34 +52,34 @@ record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLinea
 
   @Override
   public boolean contains(VolumeId id) {
-    return mirror.map(id).isPresent();
+    return catalogCache.map(id).isPresent();
   }
 
   @Override
   public Lineage lineage(VolumeId id) {
-    return mirror.lineage(id);
+    return catalogCache.lineage(id);
   }
 
   @Override
   public List<VolumeId> ids() {
-    return mirror.volumes().stream().map(Volume::lineage).distinct().toList();
+    return catalogCache.volumes().stream().map(Volume::lineage).distinct().toList();
   }
 
   @Override
   public Set<ServerId> holders() {
-    return mirror.holders();
+    return catalogCache.holders();
   }
 
   @Override
   public Set<ServerId> replicaHolders() {
-    return mirror.replicaHolders();
+    return catalogCache.replicaHolders();
   }
 
   @Override
   public void watch(Consumer<VolumeId> listener) {
-    mirror.watchMaps(map -> listener.accept(map.volume()));
-    mirror.watchLineages(lineage -> listener.accept(lineage.id()));
-    mirror.watch(
+    catalogCache.watchMaps(map -> listener.accept(map.volume()));
+    catalogCache.watchLineages(lineage -> listener.accept(lineage.id()));
+    catalogCache.watch(
         new VolumeListener() {
           @Override
           public void added(Volume volume) {
@@ -100,6 +100,6 @@ record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLinea
 
   @Override
   public void catchUp() {
-    mirror.catchUp();
+    catalogCache.catchUp();
   }
 }

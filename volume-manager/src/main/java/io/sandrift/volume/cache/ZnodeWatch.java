@@ -1,4 +1,4 @@
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.task.Worker;

@@ -9,6 +9,6 @@
  * In return, the listing includes every earlier change.
  */
 @NullMarked
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,20 +35,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S11")
-class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
+class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
   private volatile Set<VolumeId> listed = Set.of();
-  private CatalogMirror mirror;
+  private CatalogCache catalogCache;
 
   @BeforeEach
   void create() {
     heard.clear();
-    mirror = new CatalogMirror(zookeeper);
+    catalogCache = new CatalogCache(zookeeper);
   }
 
   @AfterEach
   void close() {
-    mirror.close();
+    catalogCache.close();
   }
 
   @Test
@@ -60,23 +60,23 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
     Volume recent = migrated("recent");
     long before = requests();
 
-    mirror.start();
+    catalogCache.start();
 
     assertThat(requests() - before).isLessThan(20);
-    assertThat(mirror.volumes()).isEqualTo(catalog.list());
-    assertThat(mirrored(old)).isEqualTo(mapOf(old));
-    assertThat(mirrored(recent)).isEqualTo(mapOf(recent));
-    assertThat(mirror.unmigrated()).containsExactly(old);
+    assertThat(catalogCache.volumes()).isEqualTo(catalog.list());
+    assertThat(cached(old)).isEqualTo(mapOf(old));
+    assertThat(cached(recent)).isEqualTo(mapOf(recent));
+    assertThat(catalogCache.unmigrated()).containsExactly(old);
   }
 
   @Test
   void catchingUpCostsOneRequestIfNothingChanged() throws Exception {
     migrated("db");
-    mirror.start();
+    catalogCache.start();
     long before = requests();
 
     for (int i = 0; i < 10; i++) {
-      mirror.catchUp();
+      catalogCache.catchUp();
     }
 
     // The margin allows for pings.
@@ -86,21 +86,21 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
   @Test
   void catchingUpShowsEveryEarlierChange() {
     Volume volume = migrated("db");
-    mirror.start();
+    catalogCache.start();
 
     for (int partition = 0; partition < 10; partition++) {
       PartitionMap changed = moveToB(volume, partition);
-      mirror.catchUp();
-      assertThat(mirrored(volume)).isEqualTo(changed);
-      assertThat(mirror.replicasAt(B)).isEqualTo(partition + 1);
+      catalogCache.catchUp();
+      assertThat(cached(volume)).isEqualTo(changed);
+      assertThat(catalogCache.replicasAt(B)).isEqualTo(partition + 1);
     }
   }
 
   @Test
   void changedMapsAreReportedWithoutACatchUp() throws Exception {
     List<Volume> volumes = List.of(placed("old"), migrated("recent"));
-    mirror.start();
-    mirror.watchMaps(map -> heard.add(map.unpack().toString()));
+    catalogCache.start();
+    catalogCache.watchMaps(map -> heard.add(map.unpack().toString()));
 
     for (int i = 0; i < 4; i++) {
       assertThat(moveToB(volumes.get(i % 2), i).toString()).isEqualTo(heard.take());
@@ -116,17 +116,17 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
       catalog.delete(first.name());
       catalog.create(first.spec());
     }
-    mirror.catchUp();
+    catalogCache.catchUp();
 
     assertThat(heard).containsExactly("removed db", "added db");
-    assertThat(mirror.map(first.id())).isEmpty();
-    assertThat(mirror.holders()).isEmpty();
+    assertThat(catalogCache.map(first.id())).isEmpty();
+    assertThat(catalogCache.holders()).isEmpty();
   }
 
   @Test
   void aCloneKeepsMapAndLineageWhenItsParentIsDeleted() {
     Volume parent = migrated("db");
-    mirror.start();
+    catalogCache.start();
     Lineages lineages = new Lineages(zookeeper, Clock.systemUTC());
     SnapshotName snapshot = new SnapshotName(parent.name(), "monday");
     lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), Labels.NONE);
@@ -134,11 +134,11 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
         lineages.clone(snapshot, VolumeSpec.of(new VolumeName("copy"), 1 << 20)).volume();
 
     catalog.delete(parent.name());
-    mirror.catchUp();
+    catalogCache.catchUp();
 
-    assertThat(mirror.volumesOf(parent.id())).containsExactly(clone);
-    assertThat(mirror.lineage(parent.id())).isEqualTo(lineages.read(parent.id()));
-    assertThat(mirrored(clone)).isEqualTo(mapOf(clone));
+    assertThat(catalogCache.volumesOf(parent.id())).containsExactly(clone);
+    assertThat(catalogCache.lineage(parent.id())).isEqualTo(lineages.read(parent.id()));
+    assertThat(cached(clone)).isEqualTo(mapOf(clone));
   }
 
   @Test
@@ -150,11 +150,11 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
     zookeeper.setData().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id()), new byte[] {'?'});
     zookeeper.create().forPath(ZooKeeperVolumeCatalog.VOLUMES + "/No Name");
     placed("other");
-    mirror.catchUp();
+    catalogCache.catchUp();
 
     assertThat(heard).containsExactly("added other");
-    assertThat(mirror.unreadable()).containsOnlyKeys(volume.name());
-    assertThat(mirror.map(volume.id())).isPresent();
+    assertThat(catalogCache.unreadable()).containsOnlyKeys(volume.name());
+    assertThat(catalogCache.map(volume.id())).isPresent();
   }
 
   @Test
@@ -165,9 +165,10 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
         .creatingParentsIfNeeded()
         .forPath(LineageMembers.path(volume.id()), new byte[] {'?'});
 
-    mirror.start();
+    catalogCache.start();
 
-    assertThatThrownBy(() -> mirror.lineage(volume.id())).hasMessageContaining("can't be read");
+    assertThatThrownBy(() -> catalogCache.lineage(volume.id()))
+        .hasMessageContaining("can't be read");
   }
 
   @Test
@@ -177,7 +178,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
         CuratorFrameworkFactory.newClient(
             zookeeper.getZookeeperClient().getCurrentConnectionString(), new RetryOneTime(50))) {
       own.start();
-      mirror = new CatalogMirror(own);
+      catalogCache = new CatalogCache(own);
       listen();
 
       own.getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
@@ -196,13 +197,13 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
         CuratorFrameworkFactory.newClient(
             zookeeper.getZookeeperClient().getCurrentConnectionString(), new RetryOneTime(50))) {
       own.start();
-      mirror = new CatalogMirror(own);
-      mirror.start();
+      catalogCache = new CatalogCache(own);
+      catalogCache.start();
       ZooKeeper session = own.getZookeeperClient().getZooKeeper();
       PartitionMapFollower closing =
           new PartitionMaps(own).follower(volume.name(), mapOf(volume), map -> {});
       closing.start();
-      mirror.catchUp();
+      catalogCache.catchUp();
 
       // ZooKeeper drops the connection over this request, and leaves the next ones unanswered.
       CompletableFuture<Integer> dropped = new CompletableFuture<>();
@@ -211,9 +212,9 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
       closing.close();
       assertThat(dropped.get()).isEqualTo(KeeperException.Code.CONNECTIONLOSS.intValue());
       catalog.grow(volume.name(), 2 << 20);
-      mirror.start();
+      catalogCache.start();
 
-      assertThat(mirror.volume(volume.id()).orElseThrow().sizeBytes()).isEqualTo(2 << 20);
+      assertThat(catalogCache.volume(volume.id()).orElseThrow().sizeBytes()).isEqualTo(2 << 20);
     }
   }
 
@@ -226,21 +227,21 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
         .removeAllWatches(ZooKeeperVolumeCatalog.VOLUMES, WatcherType.Any, false);
     Volume missed = placed("db");
 
-    mirror.watch(this);
-    mirror.catchUp();
+    catalogCache.watch(this);
+    catalogCache.catchUp();
 
     assertThat(listed).containsExactly(missed.id());
   }
 
   private void listen() {
-    mirror.start();
-    mirror.watch(this);
-    mirror.catchUp();
+    catalogCache.start();
+    catalogCache.watch(this);
+    catalogCache.catchUp();
     heard.clear();
   }
 
-  private PartitionMap mirrored(Volume volume) {
-    return mirror.map(volume.lineage()).orElseThrow().unpack();
+  private PartitionMap cached(Volume volume) {
+    return catalogCache.map(volume.lineage()).orElseThrow().unpack();
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.CompanionZnodes;
@@ -15,33 +15,33 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A volume catalog that serves listings and watches from the in-memory {@link CatalogMirror}, and
+ * A volume catalog that serves listings and watches from the in-memory {@link CatalogCache}, and
  * sends all other calls to ZooKeeper.
  */
-public final class MirroredCatalog implements TransactionalCatalog {
+public final class CachedCatalog implements TransactionalCatalog {
   private final TransactionalCatalog stored;
-  private final CatalogMirror mirror;
+  private final CatalogCache catalogCache;
 
-  public MirroredCatalog(TransactionalCatalog stored, CatalogMirror mirror) {
+  public CachedCatalog(TransactionalCatalog stored, CatalogCache catalogCache) {
     this.stored = stored;
-    this.mirror = mirror;
+    this.catalogCache = catalogCache;
   }
 
   @Override
   public List<Volume> list() {
-    mirror.catchUp();
-    mirror
+    catalogCache.catchUp();
+    catalogCache
         .unreadable()
         .forEach(
             (name, reason) -> {
               throw new DamagedCatalogException("volume '" + name + "': " + reason);
             });
-    return mirror.volumes();
+    return catalogCache.volumes();
   }
 
   @Override
   public void watch(VolumeListener listener) {
-    mirror.watch(listener);
+    catalogCache.watch(listener);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.sandrift.volume.mirror;
+package io.sandrift.volume.cache;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
@@ -25,18 +25,18 @@ import org.apache.curator.framework.CuratorFramework;
  * <p>Safe for all threads. Only {@link #start} and {@link #catchUp} block. Listeners are called on
  * the thread {@code catalog} once the copy has the change, and must not block.
  */
-public final class CatalogMirror implements AutoCloseable {
+public final class CatalogCache implements AutoCloseable {
 
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
-  private final MirrorContents contents = new MirrorContents();
-  private final MirrorListeners listeners = new MirrorListeners();
+  private final CacheContents contents = new CacheContents();
+  private final CacheListeners listeners = new CacheListeners();
   private final ZnodeWatch watch;
 
   /**
    * @param zookeeper the caller starts it, and closes it after this object
    */
-  public CatalogMirror(CuratorFramework zookeeper) {
+  public CatalogCache(CuratorFramework zookeeper) {
     watch =
         new ZnodeWatch(
             zookeeper, CatalogReader.ROOTS, new CatalogReader(zookeeper, contents, listeners));
@@ -158,7 +158,7 @@ public final class CatalogMirror implements AutoCloseable {
           if (!listeners.ofVolumes.add(listener) && !watch.reloadNow()) {
             return;
           }
-          MirrorListeners.notifyEach(volumes(), listener::added);
+          CacheListeners.notifyEach(volumes(), listener::added);
           listener.listed(volumes().stream().map(Volume::id).collect(Collectors.toSet()));
         });
   }
@@ -176,7 +176,7 @@ public final class CatalogMirror implements AutoCloseable {
     watch.execute(
         () -> {
           listeners.ofLineages.add(listener);
-          MirrorListeners.notifyEach(lineages(), listener);
+          CacheListeners.notifyEach(lineages(), listener);
         });
   }
 
