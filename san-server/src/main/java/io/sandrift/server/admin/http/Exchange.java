@@ -9,6 +9,7 @@ import io.javalin.http.Context;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.JsonDiff;
 import io.sandrift.server.net.Trace;
+import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.text.Times;
 import io.sandrift.volume.text.Words;
 import java.io.ByteArrayInputStream;
@@ -337,6 +338,15 @@ public final class Exchange {
   }
 
   /** Answers 200. */
+  public void answer(Record view) {
+    answer(200, view);
+  }
+
+  public void answer(int status, Record view) {
+    answer(status, AnswerJson.write(view));
+  }
+
+  /** Answers 200. */
   public void answer(JsonNode view) {
     answer(200, view);
   }
@@ -358,6 +368,10 @@ public final class Exchange {
             context.res().getHeader("Location")));
   }
 
+  public void accepted(String operation, Record view) {
+    accepted(operation, AnswerJson.write(view));
+  }
+
   /** Answers 202: the work continues, and can be watched as the given operation. */
   public void accepted(String operation, JsonNode view) {
     context.header("Location", Operation.path(operation));
@@ -367,6 +381,10 @@ public final class Exchange {
   /** Whether the caller prefers an asynchronous response (RFC 7240 clause 4.1). */
   public boolean prefersAsync() {
     return Optional.ofNullable(context.header("Prefer")).orElse("").contains("respond-async");
+  }
+
+  public void created(String location, Record view) {
+    created(location, AnswerJson.write(view));
   }
 
   /** Answers 201 with the location of the created resource. */

@@ -140,6 +140,10 @@ public final class AdminClient {
     return exchange("GET", path, null).body();
   }
 
+  public <T extends Record> Answer<T> get(String path, Class<T> type) {
+    return Answer.of(get(path), type);
+  }
+
   /**
    * Fetches a whole list, page by page.
    *
@@ -159,6 +163,10 @@ public final class AdminClient {
     return whole instanceof ObjectNode answer ? answer.without("next") : whole;
   }
 
+  public <T extends Record> Answer<T> list(String path, String field, Class<T> type) {
+    return Answer.of(list(path, field), type);
+  }
+
   /** Fetches a ZIP file. */
   public byte[] download(String path) {
     return exchange("GET", path, null).bytes();
@@ -166,6 +174,10 @@ public final class AdminClient {
 
   public JsonNode post(String path, JsonNode body) {
     return exchange("POST", path, body).body();
+  }
+
+  public <T extends Record> Answer<T> post(String path, JsonNode body, Class<T> type) {
+    return Answer.of(post(path, body), type);
   }
 
   /**
@@ -185,6 +197,10 @@ public final class AdminClient {
     return exchange("PUT", path, body).body();
   }
 
+  public <T extends Record> Answer<T> put(String path, JsonNode body, Class<T> type) {
+    return Answer.of(put(path, body), type);
+  }
+
   /**
    * Sends a PUT at most once, unlike {@link #put}, which Java silently repeats after a broken
    * connection. In this mode, Java drops the response's body if the status is 401.
@@ -197,18 +213,22 @@ public final class AdminClient {
     return exchange("DELETE", path, null).body();
   }
 
+  public <T extends Record> Answer<T> delete(String path, Class<T> type) {
+    return Answer.of(delete(path), type);
+  }
+
   /**
    * A server's answer.
    *
    * @param location the path of the created resource or started operation; null if there is none
    */
-  private record Answer(JsonNode body, byte[] bytes, @Nullable String location) {}
+  private record Response(JsonNode body, byte[] bytes, @Nullable String location) {}
 
-  private Answer exchange(String method, String path, @Nullable JsonNode body) {
+  private Response exchange(String method, String path, @Nullable JsonNode body) {
     return exchange(method, path, body, false);
   }
 
-  private Answer exchange(String method, String path, @Nullable JsonNode body, boolean isOnce) {
+  private Response exchange(String method, String path, @Nullable JsonNode body, boolean isOnce) {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) server.resolve(path).toURL().openConnection();
@@ -240,7 +260,7 @@ public final class AdminClient {
       if (status < 200 || status >= 300) {
         throw refused(status, answer);
       }
-      return new Answer(
+      return new Response(
           answer.length == 0 || "application/zip".equals(connection.getContentType())
               ? MissingNode.getInstance()
               : Json.MAPPER.readTree(answer),

@@ -3,6 +3,7 @@ package io.sandrift.volume.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,6 +59,11 @@ public class AdminMixin {
 
   public void print(JsonNode result, Supplier<TextTable> table) {
     output.format().print(out(), result, () -> isWide() ? table.get().wide() : table.get());
+  }
+
+  /** Prints an answer as it was received, or a table of it. */
+  public <T extends Record> void print(Answer<T> answer, Function<T, TextTable> table) {
+    print(answer.json(), () -> table.apply(answer.value()));
   }
 
   /** Prints a further table after a blank line, if it has rows. */

@@ -1,0 +1,26 @@
+package io.sandrift.volume.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.AnswerJson;
+import java.io.IOException;
+
+/**
+ * An answer of the admin API, as a record and as it was received. A command reads the record, and
+ * {@code -o json} prints the JSON, which may have fields that this release doesn't know.
+ */
+public record Answer<T extends Record>(T value, JsonNode json) {
+
+  /**
+   * @throws CommandFailure if the JSON doesn't fit the type
+   */
+  public static <T extends Record> Answer<T> of(JsonNode json, Class<T> type) {
+    try {
+      return new Answer<>(AnswerJson.read(json, type), json);
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.FAILURE,
+          "the server's answer can't be read; use the command of that server's version",
+          e);
+    }
+  }
+}
