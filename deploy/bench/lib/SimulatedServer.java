@@ -13,7 +13,6 @@ import io.sandrift.load.monitor.LoadMonitor;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.server.block.ExtentUsage;
@@ -149,7 +148,7 @@ final class SimulatedServer {
             Feature.abilities()));
     monitor.start();
     loop.execute(() -> {});
-    new LogicalUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false, new ServerRuntime())
+    new LogicalUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false)
         .start(volume -> CompletableFuture.completedFuture(null));
   }
 

@@ -36,7 +36,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerVersions;
@@ -309,27 +308,6 @@ class ArchitectureTest {
               ThreadPoolExecutor.class,
               ScheduledThreadPoolExecutor.class,
               Timer.class);
-
-  /** The other areas still make their own. */
-  @ArchTest
-  static final ArchRule theseAreasGetThreadsAndTimeFromTheServerRuntime =
-      noClasses()
-          .that()
-          .resideInAnyPackage(
-              "io.sandrift.server.hosting..",
-              "io.sandrift.server.backup..",
-              "io.sandrift.server.disks..",
-              "io.sandrift.server.node..")
-          .should()
-          .accessTargetWhere(
-              DescribedPredicate.<JavaAccess<?>>describe(
-                  "new Worker, new Thread or System.nanoTime",
-                  access ->
-                      access.getName().equals(JavaConstructor.CONSTRUCTOR_NAME)
-                          ? access.getTargetOwner().isEquivalentTo(Worker.class)
-                              || access.getTargetOwner().isEquivalentTo(Thread.class)
-                          : access.getName().equals("nanoTime")
-                              && access.getTargetOwner().isEquivalentTo(System.class)));
 
   /** The exceptions follow ephemeral znodes, or znodes that change in transactions. */
   @ArchTest

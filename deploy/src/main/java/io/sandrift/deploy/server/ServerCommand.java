@@ -3,7 +3,7 @@ package io.sandrift.deploy.server;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.task.Daemons;
-import io.sandrift.load.task.ServerRuntime;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.MachineState;
@@ -145,8 +145,7 @@ public final class ServerCommand implements Runnable {
   }
 
   private static void stopWhenRemoved(ClusterDirectory directory) {
-    new ServerRuntime()
-        .worker("removal")
+    new Worker("removal")
         .every(
             Duration.ofSeconds(2),
             () -> {

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.server;
 
 import io.sandrift.load.task.Daemons;
-import io.sandrift.load.task.ServerRuntime;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.starvation.ThreadPriorities;
 import io.sandrift.server.node.Node;
 import io.sandrift.server.node.Running;
@@ -124,7 +124,7 @@ public final class ServerProcess {
       log.debug("Not started", e);
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     }
-    ThreadPriorities.watch(new ServerRuntime().worker("priorities"));
+    ThreadPriorities.watch(new Worker("priorities"));
     preparation.prepare(started);
     banner(started);
     try {

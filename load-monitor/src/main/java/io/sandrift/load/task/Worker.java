@@ -81,7 +81,7 @@ public final class Worker implements Executor, AutoCloseable {
   /**
    * One thread, whose repeated tasks run less often while the process lags; see {@link Deferral}.
    */
-  static Worker deferrable(String name) {
+  public static Worker deferrable(String name) {
     return new Worker(name, 1, ProcessorLag.SYSTEM::stretch);
   }
 

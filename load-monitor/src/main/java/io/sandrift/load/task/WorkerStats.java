@@ -7,8 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Counts the queued tasks, delays and failures of all {@link Worker}s of one name since this
- * process started. The counters are kept for the whole process, so that they include workers that
- * no {@link ServerRuntime} has created. Thread-safe.
+ * process started. Thread-safe.
  */
 public final class WorkerStats {
 

@@ -3,7 +3,6 @@ package io.sandrift.server.backup;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.CheckedClock;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.hosting.standby.StandbyVolumes;
@@ -45,8 +44,7 @@ public record BackupContext(
     Consumer<Volume> roomCheck,
     UnaryOperator<VolumeSpec> admission,
     DoubleSupplier slowdown,
-    CheckedClock clock,
-    ServerRuntime runtime) {
+    CheckedClock clock) {
 
   /** A volume as it is now; empty if it is deleted. Blocks. */
   Optional<Volume> findVolume(String id) {

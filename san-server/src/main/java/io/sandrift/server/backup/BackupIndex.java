@@ -1,6 +1,5 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.BackupName;
@@ -50,7 +49,6 @@ public final class BackupIndex {
 
   private static final int MAX_NAMESAKES = 100;
 
-  private final ServerRuntime runtime;
   private final Repository repository;
   private final Set<BackupName> deleted;
 
@@ -60,8 +58,7 @@ public final class BackupIndex {
   private @Nullable RepositoryListing listed;
   private Map<String, List<BackupName>> listedByVolume = Map.of();
 
-  BackupIndex(Repository repository, TargetLedger ledger, ServerRuntime runtime) {
-    this.runtime = runtime;
+  BackupIndex(Repository repository, TargetLedger ledger) {
     this.repository = repository;
     this.deleted = ledger.deleted();
   }
@@ -172,7 +169,7 @@ public final class BackupIndex {
 
   private <T, R> List<R> inParallel(List<T> items, Function<T, Optional<R>> read) {
     List<R> results = new ArrayList<>();
-    try (Worker threads = runtime.worker("backup-roots", RequestWindow.MAX_TASKS);
+    try (Worker threads = new Worker("backup-roots", RequestWindow.MAX_TASKS);
         RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       items.forEach(
           item -> window.submit(() -> read.apply(item), found -> found.ifPresent(results::add)));

@@ -1,6 +1,5 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.replication.repartition.CopyRateControl;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.TargetException;
@@ -36,7 +35,6 @@ final class BackupJobControl implements TransferControl {
   /** This server must stop working on the job, and leave it as it is. */
   static final class LeadLostException extends RuntimeException {}
 
-  private final ServerRuntime runtime;
   private final BackupTables tables;
   private final int epoch;
   private final BooleanSupplier isStopping;
@@ -60,8 +58,7 @@ final class BackupJobControl implements TransferControl {
       BooleanSupplier isStopping,
       LongConsumer readMeter,
       LongConsumer writeMeter) {
-    this.runtime = host.runtime();
-    this.savedAtNanos = runtime.nanoTime();
+    this.savedAtNanos = System.nanoTime();
     this.job = job;
     this.tables = tables;
     this.epoch = job.epoch();
@@ -71,7 +68,7 @@ final class BackupJobControl implements TransferControl {
     this.share = job.progress().share();
     this.readBytes = new AtomicLong(job.progress().readBytes());
     this.writtenBytes = new AtomicLong(job.progress().writtenBytes());
-    this.pace = new CopyRateControl(host.slowdown()::getAsDouble, runtime::nanoTime, host.clock());
+    this.pace = new CopyRateControl(host.slowdown()::getAsDouble, System::nanoTime, host.clock());
     pace.limit((double) job.order().bytesPerSecond());
   }
 
@@ -108,7 +105,7 @@ final class BackupJobControl implements TransferControl {
                                   own.progress().reports() + 1)));
                 })
             .orElseThrow();
-    savedAtNanos = runtime.nanoTime();
+    savedAtNanos = System.nanoTime();
     return job;
   }
 
@@ -151,7 +148,7 @@ final class BackupJobControl implements TransferControl {
   public void throttle() {
     check();
     reached(share + sharePerPiece);
-    if (runtime.nanoTime() - savedAtNanos >= 2 * CHECKPOINT_NANOS) {
+    if (System.nanoTime() - savedAtNanos >= 2 * CHECKPOINT_NANOS) {
       // Work without checkpoints still shows its progress.
       save("", own -> own);
     }
@@ -164,7 +161,7 @@ final class BackupJobControl implements TransferControl {
 
   @Override
   public boolean isCheckpointDue() {
-    return runtime.nanoTime() - savedAtNanos >= CHECKPOINT_NANOS;
+    return System.nanoTime() - savedAtNanos >= CHECKPOINT_NANOS;
   }
 
   @Override
@@ -213,7 +210,7 @@ final class BackupJobControl implements TransferControl {
   }
 
   private <T> T repeat(Supplier<T> request) {
-    long began = runtime.nanoTime();
+    long began = System.nanoTime();
     for (long wait = STEP_NANOS / 4; ; wait = Math.min(2 * wait, LONGEST_PAUSE_NANOS)) {
       check();
       try {
@@ -221,10 +218,10 @@ final class BackupJobControl implements TransferControl {
         isWaiting = false;
         return answer;
       } catch (TargetException e) {
-        if (!e.isTransient() || runtime.nanoTime() - began > TIMEOUT.toNanos()) {
+        if (!e.isTransient() || System.nanoTime() - began > TIMEOUT.toNanos()) {
           throw e;
         }
-        if (runtime.nanoTime() - began > CHECKPOINT_NANOS) {
+        if (System.nanoTime() - began > CHECKPOINT_NANOS) {
           beginWaiting(e);
         }
         pause(wait + ThreadLocalRandom.current().nextLong(wait / 2));
@@ -248,8 +245,8 @@ final class BackupJobControl implements TransferControl {
   }
 
   void pause(long nanos) {
-    for (long end = runtime.nanoTime() + nanos; end - runtime.nanoTime() > 0; check()) {
-      LockSupport.parkNanos(Math.min(STEP_NANOS, end - runtime.nanoTime()));
+    for (long end = System.nanoTime() + nanos; end - System.nanoTime() > 0; check()) {
+      LockSupport.parkNanos(Math.min(STEP_NANOS, end - System.nanoTime()));
     }
   }
 }

@@ -3,7 +3,6 @@ package io.sandrift.server.backup;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.WrongKeyException;
 import io.sandrift.volume.backup.retention.BackupEndedException;
@@ -54,7 +53,6 @@ final class BackupJobRunner implements AutoCloseable {
   /** Since when a job has moved no data, and when it is tried again. */
   private record JobBackoff(long sinceNanos, long untilNanos) {}
 
-  private final ServerRuntime runtime;
   private final BackupContext host;
   private final BackupTables tables;
   private final BackupTargets targets;
@@ -71,9 +69,8 @@ final class BackupJobRunner implements AutoCloseable {
       BackupTables tables,
       BackupTargets targets,
       Map<BackupJob.Kind, BackupJobTask> tasks) {
-    this.runtime = host.runtime();
-    this.claiming = runtime.worker("backup-claims");
-    this.leading = runtime.worker("backup-jobs", MAX_THREADS);
+    this.claiming = new Worker("backup-claims");
+    this.leading = new Worker("backup-jobs", MAX_THREADS);
     this.host = host;
     this.tables = tables;
     this.targets = targets;
@@ -116,7 +113,7 @@ final class BackupJobRunner implements AutoCloseable {
 
   /** Returns the jobs that aren't backing off, and then those whose backoff ended longest ago. */
   private List<BackupJob> inClaimOrder(List<BackupJob> jobs) {
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     Map<String, Long> left = new HashMap<>();
     backoffs.forEach((id, backOff) -> left.put(id, backOff.untilNanos() - now));
     return jobs.stream()
@@ -219,7 +216,7 @@ final class BackupJobRunner implements AutoCloseable {
 
   /** Returns why the job has failed; empty if it is done, and null if it backs off. */
   private @Nullable String work(BackupJobControl control, BackupJobTask task) {
-    try (Worker threads = runtime.worker("backup-pieces", RequestWindow.MAX_TASKS)) {
+    try (Worker threads = new Worker("backup-pieces", RequestWindow.MAX_TASKS)) {
       BackupTarget target = targets.get(control.job().order().target());
       task.run(
           control,
@@ -246,7 +243,7 @@ final class BackupJobRunner implements AutoCloseable {
 
   /** Returns false if nothing was moved for so long that further attempts are pointless. */
   private boolean backOff(BackupJobControl control, RuntimeException cause) {
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     JobBackoff last = backoffs.get(control.job().id());
     long since = last == null || control.hasWorked() ? now : last.sinceNanos();
     long pause = Math.min(MAX_BACKOFF.toNanos(), RETRY_PAUSE.toNanos() + (now - since) / 8);

@@ -3,7 +3,6 @@ package io.sandrift.server.backup;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.CatalogException;
@@ -51,7 +50,6 @@ final class BackupScheduler implements AutoCloseable {
   /** Longer than a restore takes to create its volume, and than its ZooKeeper session. */
   private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(40);
 
-  private final ServerRuntime runtime;
   private final Map<VolumeId, Long> orphanedSince = new HashMap<>();
   private final BackupContext host;
   private final BackupTables tables;
@@ -63,9 +61,8 @@ final class BackupScheduler implements AutoCloseable {
 
   BackupScheduler(
       BackupContext host, BackupTables tables, BackupHealth health, StandbyPoller standbys) {
-    this.runtime = host.runtime();
-    this.thread = runtime.worker("backup-schedules");
-    this.polledAtNanos = runtime.nanoTime() - POLL_EVERY.toNanos();
+    this.thread = new Worker("backup-schedules");
+    this.polledAtNanos = System.nanoTime() - POLL_EVERY.toNanos();
     this.host = host;
     this.tables = tables;
     this.health = health;
@@ -85,8 +82,8 @@ final class BackupScheduler implements AutoCloseable {
       try {
         adoptEarlierBackups();
         queueDueJobs(host.clock().instant(), MAX_QUEUED * servers.size());
-        if (!hasTargets || runtime.nanoTime() - polledAtNanos >= POLL_EVERY.toNanos()) {
-          polledAtNanos = runtime.nanoTime();
+        if (!hasTargets || System.nanoTime() - polledAtNanos >= POLL_EVERY.toNanos()) {
+          polledAtNanos = System.nanoTime();
           standbys.poll();
           removeObsoleteRecords();
         }
@@ -220,7 +217,7 @@ final class BackupScheduler implements AutoCloseable {
             .filter(id -> isGone(id.toString()))
             .collect(Collectors.toSet());
     orphanedSince.keySet().retainAll(orphans);
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     for (VolumeId id : orphans) {
       if (now - orphanedSince.computeIfAbsent(id, first -> now) >= CREATION_TIMEOUT.toNanos()) {
         host.access().remove(id);

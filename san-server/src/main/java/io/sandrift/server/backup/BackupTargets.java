@@ -254,7 +254,7 @@ public final class BackupTargets {
   }
 
   TargetCalls calls(TargetLocation location) {
-    return calls.computeIfAbsent(location, its -> new TargetCalls(its.url(), host.runtime()));
+    return calls.computeIfAbsent(location, its -> new TargetCalls(its.url()));
   }
 
   /** Opens a target for a caller who doesn't wait long. */

@@ -41,7 +41,7 @@ public final class Backups implements AutoCloseable {
   private final Worker requests;
 
   public Backups(BackupContext host) {
-    this.requests = host.runtime().worker("backup-requests", 4);
+    this.requests = new Worker("backup-requests", 4);
     this.host = host;
     this.tables = BackupTables.of(host.zookeeper());
     this.targets = new BackupTargets(host, tables);
@@ -242,7 +242,7 @@ public final class Backups implements AutoCloseable {
   }
 
   private BackupIndex index(BackupTarget target) {
-    return new BackupIndex(targets.open(target), tables.ledger(target).read(), host.runtime());
+    return new BackupIndex(targets.open(target), tables.ledger(target).read());
   }
 
   /**

@@ -131,7 +131,7 @@ final class CreateBackupTask implements BackupJobTask {
                         "the backup's snapshot of '" + volume.name() + "' was deleted"));
     BackupName name = new BackupName(part.volume(), job.id());
     TargetLedger.Store ledger = tables.ledger(target);
-    BackupIndex index = new BackupIndex(repository, ledger.read(), host.runtime());
+    BackupIndex index = new BackupIndex(repository, ledger.read());
     BackupRoot previous =
         index
             .newest(
@@ -378,7 +378,7 @@ final class CreateBackupTask implements BackupJobTask {
   /** Notes the new backup, and deletes those that have expired. */
   private void record(BackupJob job, BackupTarget target, Repository repository, String volume) {
     TargetLedger.Store ledger = tables.ledger(target);
-    BackupIndex index = new BackupIndex(repository, ledger.read(), host.runtime());
+    BackupIndex index = new BackupIndex(repository, ledger.read());
     boolean isScheduled = job.order().by().isEmpty();
     List<BackupName> names = new ArrayList<>(index.namesOf(volume));
     List<BackupRoot> roots =

@@ -74,7 +74,7 @@ public final class DeletedVolumeBackups {
             });
     Repository repository = targets.open(target);
     repository.requireWriter(targets.cluster());
-    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read(), host.runtime());
+    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
     if (index.contents().warning().isPresent()) {
       throw BackupException.conflict(
           "no backups expire while " + index.contents().warning().orElseThrow());

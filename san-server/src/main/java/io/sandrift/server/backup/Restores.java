@@ -162,7 +162,7 @@ public final class Restores {
       BackupJob.Order order, String source, String backup, List<String> warnings) {
     BackupTarget target = targets.get(order.target());
     Repository repository = targets.open(target);
-    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read(), host.runtime());
+    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
     BackupName found = new BackupName(source, backup);
     // Restoring all volumes by their ids must not list the whole target for each.
     if (!source.matches("[0-9a-f-]{36}") || !index.namesOf(source).contains(found)) {
@@ -193,8 +193,7 @@ public final class Restores {
   /** What restoring all of a target's volumes with these labels would do. */
   public List<RestorePlan.Step> plan(String targetName, LabelSelector labels) {
     BackupTarget target = targets.get(targetName);
-    BackupIndex index =
-        new BackupIndex(targets.open(target), tables.ledger(target).read(), host.runtime());
+    BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read());
     host.catalogCache().catchUp();
     List<RestorePlan.Local> here =
         host.catalogCache().volumes().stream()
@@ -424,13 +423,12 @@ public final class Restores {
     if (own.held(own.agreed()).isPresent()) {
       return Optional.empty();
     }
-    try (Worker looking = host.runtime().worker("backup-promotion")) {
+    try (Worker looking = new Worker("backup-promotion")) {
       return looking
           .submit(
               () -> {
                 BackupTarget target = targets.get(own.target());
-                return new BackupIndex(
-                    targets.open(target), tables.ledger(target).read(), host.runtime());
+                return new BackupIndex(targets.open(target), tables.ledger(target).read());
               })
           .orTimeout(POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .thenApply(

@@ -1,6 +1,5 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -32,7 +31,6 @@ final class StandbyPoller implements AutoCloseable {
   /** S3 charges for each poll. */
   private static final Duration BUCKET_PAUSE = Duration.ofMinutes(1);
 
-  private final ServerRuntime runtime;
   private final BackupContext host;
   private final BackupTables tables;
   private final BackupTargets targets;
@@ -42,8 +40,7 @@ final class StandbyPoller implements AutoCloseable {
   private final Map<String, Long> polledAtNanos = new ConcurrentHashMap<>();
 
   StandbyPoller(BackupContext host, BackupTables tables, BackupTargets targets, Restores restores) {
-    this.runtime = host.runtime();
-    this.threads = runtime.worker("backup-standbys", 8);
+    this.threads = new Worker("backup-standbys", 8);
     this.host = host;
     this.tables = tables;
     this.targets = targets;
@@ -82,8 +79,7 @@ final class StandbyPoller implements AutoCloseable {
       if (target.location().needsCredentials() && !isBucketDue(name)) {
         return;
       }
-      BackupIndex index =
-          new BackupIndex(targets.open(target), tables.ledger(target).read(), host.runtime());
+      BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read());
       standbys.forEach(standby -> restores.update(standby.volume().toString(), index));
     } catch (TargetException | BackupException | WrongKeyException e) {
       BackupStatus.Failure failure =
@@ -98,7 +94,7 @@ final class StandbyPoller implements AutoCloseable {
   }
 
   private boolean isBucketDue(String target) {
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     return now
         == polledAtNanos.merge(
             target, now, (last, any) -> now - last < BUCKET_PAUSE.toNanos() ? last : now);

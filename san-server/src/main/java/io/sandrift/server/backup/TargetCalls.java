@@ -1,7 +1,6 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.TargetException;
@@ -39,15 +38,13 @@ final class TargetCalls {
     void waited(Duration time);
   }
 
-  private final ServerRuntime runtime;
   private final String target;
   private final AtomicInteger abandoned = new AtomicInteger();
   private final AtomicInteger waiting = new AtomicInteger();
   private volatile long answeredAtNanos;
 
-  TargetCalls(String target, ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.answeredAtNanos = runtime.nanoTime();
+  TargetCalls(String target) {
+    this.answeredAtNanos = System.nanoTime();
     this.target = target;
   }
 
@@ -55,8 +52,8 @@ final class TargetCalls {
     if (abandoned.get() >= MAX_ABANDONED) {
       throw unresponsive();
     }
-    long began = runtime.nanoTime();
-    Worker thread = runtime.worker("backup-target");
+    long began = System.nanoTime();
+    Worker thread = new Worker("backup-target");
     CompletableFuture<T> answer = thread.submit(request::get);
     thread.finish();
     try {
@@ -64,9 +61,9 @@ final class TargetCalls {
           .handle((result, failure) -> true)
           .completeOnTimeout(false, STEP_MILLIS, TimeUnit.MILLISECONDS)
           .join()) {
-        watcher.waited(Duration.ofNanos(runtime.nanoTime() - began));
+        watcher.waited(Duration.ofNanos(System.nanoTime() - began));
       }
-      answeredAtNanos = runtime.nanoTime();
+      answeredAtNanos = System.nanoTime();
       return answer.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
@@ -85,12 +82,12 @@ final class TargetCalls {
     return new Repository.Retry() {
       @Override
       public <T> T call(Supplier<T> request) {
-        long end = runtime.nanoTime() + SLOW.toNanos();
+        long end = System.nanoTime() + SLOW.toNanos();
         for (int attempt = 1; ; attempt++) {
           try {
             return callInteractively(request);
           } catch (TargetException e) {
-            if (!e.isTransient() || attempt == ATTEMPTS || runtime.nanoTime() - end > 0) {
+            if (!e.isTransient() || attempt == ATTEMPTS || System.nanoTime() - end > 0) {
               throw e;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50L * attempt));
@@ -108,7 +105,7 @@ final class TargetCalls {
           time -> {
             // Once a request was abandoned, the target is known to hang.
             boolean isSilent =
-                runtime.nanoTime() - answeredAtNanos > SLOW.toNanos()
+                System.nanoTime() - answeredAtNanos > SLOW.toNanos()
                     && (time.compareTo(SLOW) > 0 || abandoned.get() > 0);
             if (time.compareTo(INTERACTIVE_TIMEOUT) > 0 || (isOneTooMany && isSilent)) {
               throw TargetException.refused(silence());

@@ -36,9 +36,9 @@ final class VerifyTask implements BackupJobTask {
       BackupJobControl control, BackupTarget target, Repository repository, Executor threads) {
     List<BackupJob.Part> parts = control.job().parts();
     Supplier<List<BackupName>> all =
-        () -> new BackupIndex(repository, tables.ledger(target).read(), host.runtime()).names();
+        () -> new BackupIndex(repository, tables.ledger(target).read()).names();
     RepositoryListing contents =
-        new BackupIndex(repository, tables.ledger(target).read(), host.runtime()).contents();
+        new BackupIndex(repository, tables.ledger(target).read()).contents();
     List<BackupName> chosen =
         contents.backups().stream()
             .filter(name -> parts.isEmpty() || parts.stream().anyMatch(part -> selects(part, name)))

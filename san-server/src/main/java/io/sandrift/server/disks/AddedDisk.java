@@ -1,6 +1,5 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.DiskHangDetector;
@@ -36,17 +35,16 @@ final class AddedDisk {
   private volatile boolean isUnmounted;
   private int probes;
 
-  private AddedDisk(
-      Path mount, Disk disk, Object labelKey, Optional<BlockDevice> device, ServerRuntime runtime) {
+  private AddedDisk(Path mount, Disk disk, Object labelKey, Optional<BlockDevice> device) {
     this.mount = mount;
     this.disk = disk;
     this.labelKey = labelKey;
     this.device = device;
-    this.prober = runtime.worker("disk-" + disk.number() + "-probe");
+    this.prober = new Worker("disk-" + disk.number() + "-probe");
   }
 
   /** Opens the store that is there. It never makes a new one, which would read as zeros. */
-  static AddedDisk open(int number, Path mount, StoreOptions options, ServerRuntime runtime)
+  static AddedDisk open(int number, Path mount, StoreOptions options)
       throws IOException, StoreException {
     Path directory = storeOf(mount);
     Path superblock = directory.resolve("store.json");
@@ -57,8 +55,7 @@ final class AddedDisk {
     Optional<BlockDevice> device = BlockDevice.mountedAt(mount);
     String foundClass = Mount.classAt(mount);
     AddedDisk opened =
-        new AddedDisk(
-            mount, Disk.open(number, directory, options.isolated()), labelKey, device, runtime);
+        new AddedDisk(mount, Disk.open(number, directory, options.isolated()), labelKey, device);
     opened.disk.measure();
     opened.disk.setFoundClass(foundClass);
     opened.prober.every(PROBE_PAUSE, opened::probe);

@@ -2,7 +2,6 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.recovery.CatalogFile;
 import io.sandrift.server.recovery.SavedCatalog;
@@ -51,7 +50,6 @@ public final class DiskCatalogBackups implements AutoCloseable {
   /** A large catalog is saved more seldom: the pause is at least so many times a save's work. */
   private static final int PAUSE_FACTOR = 20;
 
-  private final ServerRuntime runtime;
   private final ServerId self;
   private final Path original;
   private final Disks disks;
@@ -70,13 +68,8 @@ public final class DiskCatalogBackups implements AutoCloseable {
    * @param mounts where each open added disk is, by its number
    */
   DiskCatalogBackups(
-      ServerId self,
-      Path original,
-      Disks disks,
-      IntFunction<Optional<Path>> mounts,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.thread = runtime.worker("disk-catalogs");
+      ServerId self, Path original, Disks disks, IntFunction<Optional<Path>> mounts) {
+    this.thread = new Worker("disk-catalogs");
     this.self = self;
     this.original = original;
     this.disks = disks;
@@ -126,7 +119,7 @@ public final class DiskCatalogBackups implements AutoCloseable {
     if (found.equals(fileVersion)) {
       return;
     }
-    long began = runtime.nanoTime();
+    long began = System.nanoTime();
     SavedCatalog catalog = new CatalogFile(original).read();
     fileVersion = found;
     // Maps are saved late, so the newest transaction alone doesn't show every change.
@@ -138,8 +131,7 @@ public final class DiskCatalogBackups implements AutoCloseable {
       catalogVersion = version;
       current.clear();
     }
-    pause =
-        Duration.ofNanos(Math.max(PAUSE.toNanos(), PAUSE_FACTOR * (runtime.nanoTime() - began)));
+    pause = Duration.ofNanos(Math.max(PAUSE.toNanos(), PAUSE_FACTOR * (System.nanoTime() - began)));
   }
 
   /**

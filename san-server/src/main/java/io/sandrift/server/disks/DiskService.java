@@ -90,7 +90,7 @@ public final class DiskService implements AutoCloseable {
       Hosting hosting,
       OnlineVolumes volumes,
       Runnable beforeFirstDisk) {
-    this.driveChecks = setup.runtime().deferrableWorker("disk-drives");
+    this.driveChecks = Worker.deferrable("disk-drives");
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;

@@ -1,7 +1,6 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,5 +24,4 @@ public record DiskSetup(
     Path root,
     StoreOptions options,
     Duration rebuildAfter,
-    BooleanSupplier encrypts,
-    ServerRuntime runtime) {}
+    BooleanSupplier encrypts) {}

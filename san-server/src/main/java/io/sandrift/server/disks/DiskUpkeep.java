@@ -1,6 +1,5 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.Hosting;
@@ -78,9 +77,8 @@ final class DiskUpkeep {
       OnlineVolumes volumes,
       DiskWatcher watcher,
       Object commands) {
-    ServerRuntime runtime = setup.runtime();
-    this.moves = runtime.worker("disk-moves");
-    this.placing = runtime.worker("disk-homes");
+    this.moves = new Worker("disk-moves");
+    this.placing = new Worker("disk-homes");
     this.disks = disks;
     this.registry = registry;
     this.arrivals = arrivals;
@@ -88,8 +86,7 @@ final class DiskUpkeep {
     this.watcher = watcher;
     this.commands = commands;
     this.spares =
-        new DiskCatalogBackups(
-            setup.server(), setup.catalogFile(), disks, watcher::mountOf, setup.runtime());
+        new DiskCatalogBackups(setup.server(), setup.catalogFile(), disks, watcher::mountOf);
     this.copies = new MovableCopies(setup.server(), disks, hosting, volumes, moves::isClosed);
     this.mover =
         new DiskMover(
@@ -98,7 +95,7 @@ final class DiskUpkeep {
             registry,
             setup.rebuildAfter(),
             spares::save,
-            runtime::nanoTime,
+            System::nanoTime,
             LockSupport::parkNanos);
   }
 

@@ -1,7 +1,6 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -47,7 +46,6 @@ final class DiskWatcher implements AutoCloseable {
 
   private record Refusal(String reason, long atNanos) {}
 
-  private final ServerRuntime runtime;
   private final DiskSetup setup;
   private final Disks disks;
   private final DiskRegistry registry;
@@ -75,9 +73,8 @@ final class DiskWatcher implements AutoCloseable {
       DiskRegistry registry,
       DiskCounters counters,
       Preparation arrival) {
-    this.runtime = setup.runtime();
-    this.healthChecks = runtime.worker("disk-health");
-    this.search = runtime.worker("disk-search");
+    this.healthChecks = new Worker("disk-health");
+    this.search = new Worker("disk-search");
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;
@@ -188,7 +185,7 @@ final class DiskWatcher implements AutoCloseable {
         && !openings.containsKey(entry.number())
         && disks.find(entry.number()).isEmpty()
         && !isClosing(entry.number())
-        && (refusal == null || runtime.nanoTime() - refusal.atNanos() > RETRY.toNanos());
+        && (refusal == null || System.nanoTime() - refusal.atNanos() > RETRY.toNanos());
   }
 
   /** A mount that hangs keeps one thread, and is left out until it answers. */
@@ -222,7 +219,7 @@ final class DiskWatcher implements AutoCloseable {
         withFailedSync.remove(entry.number());
       }
       updateLabel(entry, mount);
-      added = AddedDisk.open(entry.number(), mount, setup.options(), runtime);
+      added = AddedDisk.open(entry.number(), mount, setup.options());
       arrival.prepare(entry, added);
       if (admit(entry, added)) {
         disks.reopenLocations();
@@ -277,7 +274,7 @@ final class DiskWatcher implements AutoCloseable {
     if (!refusal(entry.number()).equals(Optional.of(reason))) {
       LOG.error("Disk {} is not used: {}", entry.name(), reason);
     }
-    refusals.put(entry.number(), new Refusal(reason, runtime.nanoTime()));
+    refusals.put(entry.number(), new Refusal(reason, System.nanoTime()));
   }
 
   /** Stops using a disk at once. The future completes when its files are closed. */
@@ -312,7 +309,7 @@ final class DiskWatcher implements AutoCloseable {
   }
 
   <T> CompletableFuture<T> onOwnThread(Callable<T> work) {
-    Worker thread = runtime.worker("disk-open");
+    Worker thread = new Worker("disk-open");
     CompletableFuture<T> result = thread.submit(work);
     thread.finish();
     return result;

@@ -103,8 +103,7 @@ record MovableCopies(
         disks,
         volume,
         disks.opened(id).orElseThrow(() -> new StoreException("it was deleted")),
-        isStopping,
-        volumes.runtime());
+        isStopping);
   }
 
   /** The step that keeps a lineage open during long work, or throws to end that. */

@@ -1,6 +1,5 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionMetadata;
@@ -142,14 +141,14 @@ final class PartitionCopier implements AutoCloseable {
   }
 
   /** Makes one pass over the grains that were written; false if the time was over first. */
-  boolean copyWritten(Duration timeout, ServerRuntime runtime) throws StoreException {
-    long end = runtime.nanoTime() + timeout.toNanos();
+  boolean copyWritten(Duration timeout) throws StoreException {
+    long end = System.nanoTime() + timeout.toNanos();
     GrainSet pass;
     synchronized (written) {
       pass = written.copy();
     }
     for (int grain = pass.next(0); grain >= 0; grain = pass.next(grain + 1)) {
-      if (runtime.nanoTime() - end > 0) {
+      if (System.nanoTime() - end > 0) {
         return false;
       }
       copy(grain, 1);

@@ -2,7 +2,6 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
@@ -98,7 +97,6 @@ final class Relocation {
     }
   }
 
-  private final ServerRuntime runtime;
   private final ServerId self;
   private final Disks disks;
   private final ClosableLineage volume;
@@ -110,9 +108,7 @@ final class Relocation {
       Disks disks,
       ClosableLineage volume,
       DiskRouter extents,
-      BooleanSupplier isStopping,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
+      BooleanSupplier isStopping) {
     this.self = self;
     this.disks = disks;
     this.volume = volume;
@@ -179,7 +175,7 @@ final class Relocation {
     copier.flush();
     for (int pass = 0; pass < MAX_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
       checkStop.run();
-      copier.copyWritten(PASS, runtime);
+      copier.copyWritten(PASS);
     }
     checkStop.run();
     copier.flush();
@@ -197,7 +193,7 @@ final class Relocation {
       suspend(partitions);
       awaitQuiet(partitions);
       FaultPoint.reach(self, "home-suspended");
-      if (!copier.copyWritten(timeout, runtime) || copier.backlog() > 0) {
+      if (!copier.copyWritten(timeout) || copier.backlog() > 0) {
         return false;
       }
       copier.flush();
@@ -305,14 +301,14 @@ final class Relocation {
   }
 
   private void awaitQuiet(Collection<Integer> partitions) throws StoreException {
-    long end = runtime.nanoTime() + QUIET_TIMEOUT.toNanos();
+    long end = System.nanoTime() + QUIET_TIMEOUT.toNanos();
     while (!partitions.stream().allMatch(volume.gates()::isIdle)
         || !volume
             .replicas()
             .areStopped(partitions)
             .completeOnTimeout(false, 1, TimeUnit.SECONDS)
             .join()) {
-      if (runtime.nanoTime() - end > 0) {
+      if (System.nanoTime() - end > 0) {
         throw new StoreException("its requests don't end");
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());

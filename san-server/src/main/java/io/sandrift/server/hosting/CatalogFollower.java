@@ -82,7 +82,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
       OnlineVolumes online,
       DeletedVolumes deleted,
       Duration reconcileInterval) {
-    this.thread = online.runtime().worker("volumes");
+    this.thread = new Worker("volumes");
     this.catalog = catalog;
     this.catalogCache = catalogCache;
     this.lifecycle = lifecycle;

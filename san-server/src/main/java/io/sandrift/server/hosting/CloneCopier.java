@@ -2,7 +2,6 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.volume.cache.CatalogCache;
@@ -37,7 +36,6 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration PAUSE_WITHOUT_PROGRESS = Duration.ofSeconds(2);
 
-  private final ServerRuntime runtime;
   private final Hosting hosting;
   private final CatalogCache catalogCache;
   private final Snapshots snapshots;
@@ -55,10 +53,8 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
       Snapshots snapshots,
       VolumeTransitions transitions,
       EventLoop loop,
-      BooleanSupplier isFirst,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.thread = runtime.worker("copies");
+      BooleanSupplier isFirst) {
+    this.thread = new Worker("copies");
     this.rounds = thread.whileNeeded(() -> pause, this::runOnce);
     this.hosting = hosting;
     this.catalogCache = catalogCache;
@@ -125,7 +121,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
           return false;
         }
         copy =
-            new CloneCopyAttempt(hosting, transitions, loop, clone, runtime)
+            new CloneCopyAttempt(hosting, transitions, loop, clone)
                 .run(
                     offset -> snapshots.changes(known.lineage(), known.point(), offset),
                     thread::isClosed);

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
@@ -45,20 +44,13 @@ final class CloneCopyAttempt {
   private static final int CHUNK_BYTES = 4 << 20;
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
 
-  private final ServerRuntime runtime;
   private final Hosting hosting;
   private final VolumeTransitions transitions;
   private final EventLoop loop;
   private final Volume clone;
   private final long number = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
 
-  CloneCopyAttempt(
-      Hosting hosting,
-      VolumeTransitions transitions,
-      EventLoop loop,
-      Volume clone,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
+  CloneCopyAttempt(Hosting hosting, VolumeTransitions transitions, EventLoop loop, Volume clone) {
     this.hosting = hosting;
     this.transitions = transitions;
     this.loop = loop;
@@ -82,14 +74,11 @@ final class CloneCopyAttempt {
     try {
       // A write, since a read may come from a member of the ensemble that lags behind.
       PendingCopy copy = update(number, each -> each.claimedBy(-number));
-      long end = runtime.nanoTime() + RUN_TIME.toNanos();
+      long end = System.nanoTime() + RUN_TIME.toNanos();
       StripedDevice device = to.device().checkingFlushes();
       long reached =
           copyFrom(
-              copy,
-              device,
-              ranges,
-              () -> isStopping.getAsBoolean() || runtime.nanoTime() - end > 0);
+              copy, device, ranges, () -> isStopping.getAsBoolean() || System.nanoTime() - end > 0);
       perform("flushed", device::flush);
       return update(-number, each -> each.at(reached));
     } finally {

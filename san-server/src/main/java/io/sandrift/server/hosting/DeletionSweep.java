@@ -3,7 +3,6 @@ package io.sandrift.server.hosting;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -46,9 +45,8 @@ public final class DeletionSweep implements AutoCloseable {
       Hosting volumes,
       DeletionMarks marks,
       Supplier<Set<ServerId>> members,
-      Predicate<ServerId> hasLeft,
-      ServerRuntime runtime) {
-    this.thread = runtime.deferrableWorker("deletions");
+      Predicate<ServerId> hasLeft) {
+    this.thread = Worker.deferrable("deletions");
     this.self = self;
     this.volumes = volumes;
     this.marks = marks;

@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.fencing.ExtendedCopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.fencing.NexusScope;
@@ -77,8 +76,7 @@ public final class Disconnects {
       CuratorFramework zookeeper,
       PeerCalls peers,
       Supplier<Set<ServerId>> servers,
-      LostLogins lost,
-      ServerRuntime runtime) {
+      LostLogins lost) {
     this.targets = targets;
     this.peers = new PeerRpc(peers);
     this.servers = servers;
@@ -89,8 +87,7 @@ public final class Disconnects {
             lost,
             new ExtendedCopyLogins(zookeeper, peers),
             lineage -> primaries(catalogCache, lineage),
-            PRIMARY_TIMEOUT,
-            runtime);
+            PRIMARY_TIMEOUT);
   }
 
   /**

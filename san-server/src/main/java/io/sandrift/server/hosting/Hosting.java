@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.task.ProcessorLag;
-import io.sandrift.load.task.ServerRuntime;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
@@ -85,13 +85,12 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.follower =
         new CatalogFollower(
             catalog, catalogCache, lifecycle, lineages, online, deleted, reconcileInterval);
-    ServerRuntime runtime = online.runtime();
     this.openings =
         new OpeningQueue<>(
             follower,
-            runtime.worker("volume-opening", OpeningQueue.MAX_BATCH),
+            new Worker("volume-opening", OpeningQueue.MAX_BATCH),
             OPEN_TIMEOUT,
-            runtime::nanoTime,
+            System::nanoTime,
             ProcessorLag.SYSTEM::stretch);
   }
 

@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
@@ -39,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OnlineVolumes implements HostedLineages {
 
-  private final ServerRuntime runtime;
-
   /** Guarded by this, like the others. */
   private final Map<VolumeId, OpenLineage> lineages = new HashMap<>();
 
@@ -66,19 +63,13 @@ public final class OnlineVolumes implements HostedLineages {
   /**
    * @param space asked to free space when a write finds a disk full
    */
-  public OnlineVolumes(
-      CatalogCache catalogCache, Disks disks, SpaceReclaimer space, ServerRuntime runtime) {
-    this.runtime = runtime;
+  public OnlineVolumes(CatalogCache catalogCache, Disks disks, SpaceReclaimer space) {
     this.space = space;
     this.known = new CachedLineages(catalogCache, disks);
-    this.trash = new TrashSpace(catalogCache, disks::allocatedBytes, runtime::nanoTime);
+    this.trash = new TrashSpace(catalogCache, disks::allocatedBytes, System::nanoTime);
   }
 
   /** The workers and the clock for everything that works on these volumes. */
-  public ServerRuntime runtime() {
-    return runtime;
-  }
-
   SpaceReclaimer space() {
     return space;
   }
@@ -322,10 +313,10 @@ public final class OnlineVolumes implements HostedLineages {
   }
 
   private synchronized boolean await(BooleanSupplier condition, Duration timeout) {
-    long deadline = runtime.nanoTime() + timeout.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
       while (!condition.getAsBoolean()) {
-        long left = deadline - runtime.nanoTime();
+        long left = deadline - System.nanoTime();
         if (left <= 0) {
           return false;
         }

@@ -3,7 +3,6 @@ package io.sandrift.server.hosting;
 import io.netty.channel.EventLoop;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
@@ -67,9 +66,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   /** What the routes of all lineages at this server have in common. */
-  record Routing(ServerId self, PeerLinks links, Duration timeout, ServerRuntime runtime) {}
+  record Routing(ServerId self, PeerLinks links, Duration timeout) {}
 
-  private final ServerRuntime runtime;
   private final ServerId self;
   private final StripeLayout layout;
   private final LineageGates owned;
@@ -97,8 +95,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
       PartitionMapFollower follower,
       NexusEpochs epochs,
       Routing routing) {
-    this.runtime = routing.runtime();
-    this.keptUntilNanos = new AtomicLong(runtime.nanoTime());
+    this.keptUntilNanos = new AtomicLong(System.nanoTime());
     this.volume = volume;
     this.self = routing.self();
     this.layout = layout;
@@ -110,11 +107,6 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     this.links = routing.links();
     this.epochs = epochs;
     this.timeout = routing.timeout();
-  }
-
-  /** The workers and the clock of this server. */
-  ServerRuntime runtime() {
-    return runtime;
   }
 
   /** Starts watching the partition map, and lets the gates reload the valid logins. */
@@ -201,12 +193,12 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   /** Keeps the lineage open for at least the given time. */
   void keepFor(Duration time) {
     keptUntilNanos.accumulateAndGet(
-        runtime.nanoTime() + time.toNanos(), (one, other) -> one - other > 0 ? one : other);
+        System.nanoTime() + time.toNanos(), (one, other) -> one - other > 0 ? one : other);
   }
 
   @Override
   public boolean isInUse() {
-    return owned.hasNexuses() || keptUntilNanos.get() - runtime.nanoTime() > 0;
+    return owned.hasNexuses() || keptUntilNanos.get() - System.nanoTime() > 0;
   }
 
   @Override

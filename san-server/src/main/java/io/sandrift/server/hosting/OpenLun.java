@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.NoSpaceRetry;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.StripedDevice;
@@ -38,7 +37,6 @@ final class OpenLun implements AutoCloseable {
 
   private record Login(OpenLineage.LoginPath way, Runnable onFenced) {}
 
-  private final ServerRuntime runtime;
   private final OpenLineage lineage;
   private final EventLoop loop;
   private final StripedDevice unrouted;
@@ -57,8 +55,7 @@ final class OpenLun implements AutoCloseable {
 
   private OpenLun(
       OpenLineage lineage, PublishedLun online, OpenLineage.LoginPath own, EventLoop loop) {
-    this.runtime = lineage.runtime();
-    this.usedAtNanos = runtime.nanoTime();
+    this.usedAtNanos = System.nanoTime();
     LunSpec disk = online.disk();
     StripedDevice bytes = StripedDevice.unrouted(lineage.layout(), disk.sizeBytes());
     this.lineage = lineage;
@@ -116,13 +113,13 @@ final class OpenLun implements AutoCloseable {
 
   /** Resets the idle timer; returns false if the disk is already closed. */
   synchronized boolean use() {
-    usedAtNanos = runtime.nanoTime();
+    usedAtNanos = System.nanoTime();
     return !isRetired;
   }
 
   private synchronized void countUsers(int more) {
     users += more;
-    usedAtNanos = runtime.nanoTime();
+    usedAtNanos = System.nanoTime();
   }
 
   /**
@@ -134,9 +131,9 @@ final class OpenLun implements AutoCloseable {
     long operations = route.localOperations() + remoteOperations(route);
     if (operations != ownOperations) {
       ownOperations = operations;
-      usedAtNanos = runtime.nanoTime();
+      usedAtNanos = System.nanoTime();
     }
-    isRetired = users == 0 && runtime.nanoTime() - usedAtNanos >= time.toNanos();
+    isRetired = users == 0 && System.nanoTime() - usedAtNanos >= time.toNanos();
     return isRetired;
   }
 

@@ -1,6 +1,5 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.SpaceReclaimer;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
@@ -24,7 +23,6 @@ final class PublishedLun {
 
   private static final long NO_VIEW = -1;
 
-  private final ServerRuntime runtime;
   private final SpaceReclaimer space;
   private volatile LunSpec disk;
   private volatile @Nullable OpenLun open;
@@ -34,9 +32,8 @@ final class PublishedLun {
 
   private long rollbackNoticeUntilNanos;
 
-  PublishedLun(LunSpec disk, SpaceReclaimer space, ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.rollbackNoticeUntilNanos = runtime.nanoTime();
+  PublishedLun(LunSpec disk, SpaceReclaimer space) {
+    this.rollbackNoticeUntilNanos = System.nanoTime();
     this.disk = disk;
     this.space = space;
   }
@@ -75,7 +72,7 @@ final class PublishedLun {
     long now = disk.viewNumber(lineage).orElse(viewNumber);
     if (now > viewNumber) {
       if (viewNumber != NO_VIEW) {
-        rollbackNoticeUntilNanos = runtime.nanoTime() + ROLLBACK_NOTICE_TIME.toNanos();
+        rollbackNoticeUntilNanos = System.nanoTime() + ROLLBACK_NOTICE_TIME.toNanos();
       }
       viewNumber = now;
     }
@@ -83,6 +80,6 @@ final class PublishedLun {
   }
 
   synchronized boolean wasRolledBackLately() {
-    return rollbackNoticeUntilNanos - runtime.nanoTime() > 0;
+    return rollbackNoticeUntilNanos - System.nanoTime() > 0;
   }
 }

@@ -2,7 +2,6 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.SpaceReclaimer;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -35,22 +34,19 @@ public final class SpaceRequests implements SpaceReclaimer {
   /** A server that is still freeing space after this time says so, and is asked again. */
   private static final long ANSWER_MILLIS = 1000;
 
-  private final ServerRuntime runtime;
   private final Function<ServerId, CompletableFuture<Boolean>> ask;
   private final Map<ServerId, AtomicBoolean> isAsking = new ConcurrentHashMap<>();
 
   /** For each server, when the last request was sent that it declined or didn't answer. */
   private final Map<ServerId, Long> declinedNanos = new ConcurrentHashMap<>();
 
-  public SpaceRequests(PeerRpc peers, ServerRuntime runtime) {
+  public SpaceRequests(PeerRpc peers) {
     this(
         server ->
-            peers.ask(server, TOPIC, new Question(), DEADLINE).thenApply(Answer::isMakingRoom),
-        runtime);
+            peers.ask(server, TOPIC, new Question(), DEADLINE).thenApply(Answer::isMakingRoom));
   }
 
-  SpaceRequests(Function<ServerId, CompletableFuture<Boolean>> ask, ServerRuntime runtime) {
-    this.runtime = runtime;
+  SpaceRequests(Function<ServerId, CompletableFuture<Boolean>> ask) {
     this.ask = ask;
   }
 
@@ -95,7 +91,7 @@ public final class SpaceRequests implements SpaceReclaimer {
     if (isInFlight.getAndSet(true)) {
       return;
     }
-    long sentNanos = runtime.nanoTime();
+    long sentNanos = System.nanoTime();
     ask.apply(server)
         .exceptionally(failure -> false)
         .thenAccept(

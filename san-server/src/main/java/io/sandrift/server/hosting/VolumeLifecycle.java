@@ -102,7 +102,7 @@ final class VolumeLifecycle {
       return lineages.enter(volume);
     } catch (UnconfirmedCatalogException e) {
       if (online.find(volume.id()).isEmpty()) {
-        publish(new PublishedLun(new LunSpec(volume, null), online.space(), online.runtime()));
+        publish(new PublishedLun(new LunSpec(volume, null), online.space()));
         tellOnline(volume);
       }
       throw e;
@@ -141,7 +141,7 @@ final class VolumeLifecycle {
   }
 
   private PublishedLun present(LunSpec disk) throws StoreException {
-    PublishedLun presented = new PublishedLun(disk, online.space(), online.runtime());
+    PublishedLun presented = new PublishedLun(disk, online.space());
     if (lineages.keepsAllOpen() && disk.hasTarget()) {
       open(presented);
     }

@@ -2,7 +2,6 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.fencing.NexusScope;
@@ -55,7 +54,6 @@ public final class VolumeOpener {
    */
   public record Network(PeerServer peers, PeerLinks links, EventLoop loop, Duration timeout) {}
 
-  private final ServerRuntime runtime;
   private final ServerId self;
   private final Disks disks;
   private final CuratorFramework zookeeper;
@@ -87,9 +85,7 @@ public final class VolumeOpener {
       Network network,
       Replication replication,
       VolumePlacer placer,
-      Consumer<Lineage> guard,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
+      Consumer<Lineage> guard) {
     this.guard = guard;
     this.self = self;
     this.disks = disks;
@@ -141,7 +137,7 @@ public final class VolumeOpener {
             replica,
             follower,
             epochs,
-            new OpenLineage.Routing(self, links, timeout, runtime));
+            new OpenLineage.Routing(self, links, timeout));
     forgetEarlierLogins(volume.id());
     // Reload the valid logins: only the gates of an earlier opening knew which ones were fenced.
     share.admitOnly(opened.await(epochs.logins(volume)));

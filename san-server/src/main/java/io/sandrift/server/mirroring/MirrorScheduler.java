@@ -56,9 +56,9 @@ final class MirrorScheduler implements AutoCloseable {
   MirrorScheduler(MirrorStep.Tools tools) {
     this.tools = tools;
     this.site = tools.site();
-    this.timer = site.runtime().worker("mirrors");
-    this.stepping = site.runtime().worker("mirror-steps", STEP_THREADS);
-    this.polling = site.runtime().worker("mirror-polls", POLL_THREADS);
+    this.timer = new Worker("mirrors");
+    this.stepping = new Worker("mirror-steps", STEP_THREADS);
+    this.polling = new Worker("mirror-polls", POLL_THREADS);
     this.ticks = timer.whileNeeded(TICK, this::tick);
   }
 
@@ -100,18 +100,18 @@ final class MirrorScheduler implements AutoCloseable {
       stepping.execute(
           () -> {
             waitingSteps.decrementAndGet();
-            long sliceEnd = site.runtime().nanoTime() + TIME_SLICE.toNanos();
+            long sliceEnd = System.nanoTime() + TIME_SLICE.toNanos();
             step.run(
                 mirror,
                 () ->
                     stepping.isClosed()
-                        || (waitingSteps.get() > 0 && site.runtime().nanoTime() - sliceEnd > 0));
+                        || (waitingSteps.get() > 0 && System.nanoTime() - sliceEnd > 0));
           });
     }
   }
 
   private void pollIfDue(Pair pair) {
-    long now = site.runtime().nanoTime();
+    long now = System.nanoTime();
     Long last = polledAtNanos.get(pair.name());
     if ((last == null || now - last >= POLL_INTERVAL.toNanos()) && beingPolled.add(pair.name())) {
       polledAtNanos.put(pair.name(), now);

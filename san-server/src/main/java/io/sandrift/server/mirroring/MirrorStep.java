@@ -87,7 +87,7 @@ final class MirrorStep {
     if (!isRunning.compareAndSet(false, true)) {
       return false;
     }
-    long now = site.runtime().nanoTime();
+    long now = System.nanoTime();
     List<Object> triggers = triggers(mirror);
     if (!triggers.equals(lastTriggers)) {
       lastTriggers = triggers;
@@ -200,7 +200,7 @@ final class MirrorStep {
   }
 
   private void work(Mirror mirror, BooleanSupplier shouldYield) {
-    long began = site.runtime().nanoTime();
+    long began = System.nanoTime();
     Verification verification = mirror.verification();
     // If rounds take longer than the interval, one is always due, so a verification takes turns.
     boolean mayVerify = began - dueAtNanos < 0 || (wasRoundLast && canRoundWait(mirror));
@@ -309,7 +309,7 @@ final class MirrorStep {
 
   private void fail(Mirror mirror, RuntimeException failure, boolean isLasting, boolean isShown) {
     hasFailed = true;
-    dueAtNanos = site.runtime().nanoTime() + (isLasting ? REFUSAL_PAUSE : RETRY_PAUSE).toNanos();
+    dueAtNanos = System.nanoTime() + (isLasting ? REFUSAL_PAUSE : RETRY_PAUSE).toNanos();
     String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
     if (!isShown || mirror.health().equals(mirror.health().failed(reason, isLasting))) {
       return;

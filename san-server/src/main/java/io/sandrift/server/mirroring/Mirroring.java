@@ -47,7 +47,7 @@ public final class Mirroring implements AutoCloseable {
             site.clock(),
             pair -> !records.readOfPair(pair).isEmpty(),
             ownAddresses);
-    this.fetcher = new Fetcher(pairs, this::fetchingServers, site.runtime());
+    this.fetcher = new Fetcher(pairs, this::fetchingServers);
     this.source = new PointSource(site, records);
     this.roles = new RoleChanges(site, records, pairs);
     Round round = new Round(site, records, pairs, fetcher);

@@ -97,7 +97,7 @@ public final class RoleChanges {
   }
 
   private Mirror takeOver(Mirror seen) {
-    long deadline = site.runtime().nanoTime() + FINAL_POINT_TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + FINAL_POINT_TIMEOUT.toNanos();
     Mirror mirror = refreshOrRefuse(seen);
     while (mirror.is(MirrorRole.STANDBY)) {
       SiteRole other = requireDemotedPeer(mirror);
@@ -116,7 +116,7 @@ public final class RoleChanges {
       } else {
         mirror = awaitNewPoint(mirror, deadline);
       }
-      if (mirror.is(MirrorRole.STANDBY) && site.runtime().nanoTime() - deadline > 0) {
+      if (mirror.is(MirrorRole.STANDBY) && System.nanoTime() - deadline > 0) {
         throw new MirrorException(
             MirrorException.Reason.CATCHING_UP,
             "this site is still copying the final point of mirror '%s'; repeat"
@@ -169,7 +169,7 @@ public final class RoleChanges {
     Mirror mirror = asked;
     while (mirror.generation() == before.generation()
         && Objects.equals(mirror.syncedAt(), asked.syncedAt())
-        && site.runtime().nanoTime() - deadline < 0) {
+        && System.nanoTime() - deadline < 0) {
       if (mirror.health().needsAction()) {
         throw MirrorException.refused(
             "the final point can't be copied: %s", mirror.health().failure());

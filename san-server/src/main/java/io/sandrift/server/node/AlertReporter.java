@@ -64,10 +64,10 @@ final class AlertReporter implements Membership.Listener, AutoCloseable {
       NodeQueries queries,
       NodeFindings findings,
       Clock clock) {
-    this.thread = storage.runtime().deferrableWorker("history");
+    this.thread = Worker.deferrable("history");
 
     this.history = history;
-    this.saving = new HistoryWriter(history, trail, clock, storage.runtime());
+    this.saving = new HistoryWriter(history, trail, clock);
     this.storage = storage;
     this.volumes = volumes;
     this.status = queries.status();

@@ -57,8 +57,7 @@ record BalancingStage(
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(
-                new Repartitioner.Local(
-                    storage.self(), volumes.data().online(), store, storage.runtime()),
+                new Repartitioner.Local(storage.self(), volumes.data().online(), store),
                 volumes.catalog(),
                 new PartitionMaps(storage.zookeeper()),
                 new PlanRecords(storage.zookeeper(), clock),

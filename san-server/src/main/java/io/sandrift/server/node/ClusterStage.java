@@ -58,8 +58,7 @@ record ClusterStage(
             peers.calls(),
             storage.zookeeper(),
             storage.sessionTimeout(),
-            storage.store().health()::hasHungForLong,
-            storage.runtime());
+            storage.store().health()::hasHungForLong);
 
     ColdResets resets =
         new ColdResets(
@@ -70,10 +69,7 @@ record ClusterStage(
     PathWatch paths =
         parts.add(
             new PathWatch(
-                storage.self(),
-                storage.zookeeper(),
-                settings.get(ServerSettings.PEER_PINGS),
-                storage.runtime()));
+                storage.self(), storage.zookeeper(), settings.get(ServerSettings.PEER_PINGS)));
     // A local host that connects to a group portal held here has the portal's address as its
     // source.
     Zones zones =

@@ -7,7 +7,6 @@ import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.distribution.Distribution;
@@ -55,7 +54,6 @@ final class EnsembleMaintenance implements AutoCloseable {
    */
   private static final Duration LEAVE_AFTER = Duration.ofSeconds(15);
 
-  private final ServerRuntime runtime;
   private final StorageStage storage;
   private final ClusterStage cluster;
   private final Distribution distribution;
@@ -79,8 +77,7 @@ final class EnsembleMaintenance implements AutoCloseable {
       RedundancyQuery redundancies,
       Clock clock)
       throws SetupException {
-    this.runtime = storage.runtime();
-    this.thread = runtime.worker("machine");
+    this.thread = new Worker("machine");
     this.storage = storage;
     this.cluster = cluster;
     this.distribution = distribution;
@@ -199,7 +196,7 @@ final class EnsembleMaintenance implements AutoCloseable {
   }
 
   private void followRemovals(EnsembleState state) {
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     for (Machine each : state.roster().machines()) {
       ServerId server = new ServerId(each.name());
       boolean hasServer =

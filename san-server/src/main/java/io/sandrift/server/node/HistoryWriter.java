@@ -1,7 +1,6 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import java.time.Clock;
@@ -25,8 +24,8 @@ final class HistoryWriter implements AutoCloseable {
   private final Clock clock;
   private final Worker thread;
 
-  HistoryWriter(NodeMonitoring history, AuditTrail trail, Clock clock, ServerRuntime runtime) {
-    this.thread = runtime.deferrableWorker("history-saving");
+  HistoryWriter(NodeMonitoring history, AuditTrail trail, Clock clock) {
+    this.thread = Worker.deferrable("history-saving");
     this.history = history;
     this.trail = trail;
     this.clock = clock;

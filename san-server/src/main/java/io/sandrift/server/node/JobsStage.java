@@ -106,8 +106,7 @@ record JobsStage(
                 volumes.upkeep().snapshots(),
                 new VolumeTransitions(storage.zookeeper(), clock),
                 cluster.portals().server().eventLoops().next(),
-                () -> cluster.membership().isFirst(storage.self()),
-                storage.runtime()))
+                () -> cluster.membership().isFirst(storage.self())))
         .start();
 
     parts
@@ -116,8 +115,7 @@ record JobsStage(
                 volumes.upkeep().snapshots().holds(),
                 volumes.catalogCache(),
                 storage.self(),
-                cluster.membership()::members,
-                storage.runtime()))
+                cluster.membership()::members))
         .start();
 
     return new JobsStage(queries, scrub, audit, history, backups, mirroring, reporting, rounds);

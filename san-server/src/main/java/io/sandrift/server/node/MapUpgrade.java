@@ -33,7 +33,7 @@ final class MapUpgrade implements AutoCloseable {
   private final OnDemandTask retries;
 
   MapUpgrade(StorageStage storage, ClusterStage cluster, VolumeStage volumes) {
-    this.thread = storage.runtime().worker("maps");
+    this.thread = new Worker("maps");
     this.self = storage.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(storage.zookeeper());

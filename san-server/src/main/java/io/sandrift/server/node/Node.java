@@ -5,7 +5,6 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.peer.Feature;
@@ -57,15 +56,13 @@ public final class Node implements AutoCloseable {
   private final String version;
   private final Consumer<Volume> onOnline;
   private final Clock clock = Clock.systemUTC();
-  private final ServerRuntime runtime = new ServerRuntime();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final StartLoop<Running> loop =
       new StartLoop<>(
           this::attempt,
           again -> LOG.info("Serving again; the admin API is at {}", again.self().admin()),
           stopping,
-          RESTART_PAUSE,
-          runtime);
+          RESTART_PAUSE);
   private final ZooKeeperWait zookeeperWait = new ZooKeeperWait(stopping);
   private volatile boolean isAwaitingRecovery;
 
@@ -119,7 +116,7 @@ public final class Node implements AutoCloseable {
   private Optional<Running> attempt(CloseableStack parts, CompletableFuture<String> outdated)
       throws SetupException {
     InetSocketAddress address = AdminSetup.address(settings);
-    StorageStage storage = StorageStage.open(settings, zookeeperWait, runtime, parts);
+    StorageStage storage = StorageStage.open(settings, zookeeperWait, parts);
     if (storage.catalog().outdated().isPresent()) {
       isAwaitingRecovery = true;
       RecoveryWait.await(settings, storage, stopping, clock, parts);

@@ -65,8 +65,7 @@ final class NodeBackups {
                             .mapToDouble(volumes.data().load()::slowdown)
                             .max()
                             .orElse(1),
-                    volumes.upkeep().clock(),
-                    storage.runtime())));
+                    volumes.upkeep().clock())));
     try {
       backups.start();
     } catch (CatalogException e) {

@@ -61,10 +61,7 @@ record NodeData(
     NodeDisks disks = new NodeDisks(settings, storage, cluster, guard::saveChanges, parts);
     OnlineVolumes online =
         new OnlineVolumes(
-            catalogCache,
-            disks.open(),
-            new SpaceRequests(new PeerRpc(cluster.peers().calls()), storage.runtime()),
-            storage.runtime());
+            catalogCache, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
     SplitWatch splits =
         parts.add(
             new SplitWatch(
@@ -78,8 +75,7 @@ record NodeData(
                     () -> cluster.paths().narrowed() > 0,
                     () -> cluster.paths().view().flapsAt(storage.self()),
                     cluster.peers().links().stretch(),
-                    settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)),
-                storage.runtime()));
+                    settings.get(ServerSettings.REPLICATION_REBUILD_AFTER))));
     Replication replication =
         new Replication(
             storage.self(),

@@ -70,8 +70,7 @@ final class NodeDisks {
             Path.of(settings.get(ServerSettings.STORE_DISKS)).toAbsolutePath().normalize(),
             StorageStage.storeOptions(settings),
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER),
-            () -> DiskKeys.exist(machine),
-            storage.runtime());
+            () -> DiskKeys.exist(machine));
     try {
       this.registry = parts.add(new DiskRegistry(storage.zookeeper(), storage.self(), saveCatalog));
     } catch (CatalogException e) {
@@ -82,13 +81,7 @@ final class NodeDisks {
             storage.zookeeper(), storage.self(), StartupCatalogCheck.files(storage.directory()));
     this.open = new Disks(storage.self(), storage.disk(), registry);
     this.classes =
-        parts.add(
-            new DiskClasses(
-                storage.self(),
-                cluster::servers,
-                open,
-                cluster.peers().calls(),
-                storage.runtime()));
+        parts.add(new DiskClasses(storage.self(), cluster::servers, open, cluster.peers().calls()));
     parts.<AutoCloseable>add(
         () -> {
           if (service.isDone()) {

@@ -123,7 +123,7 @@ final class NodeFindings {
       }
     }
     List<Finding> findings = new ArrayList<>(lastOfServer);
-    faults.next(FaultHandler.kept(), storage.runtime().nanoTime()).ifPresent(findings::add);
+    faults.next(FaultHandler.kept(), System.nanoTime()).ifPresent(findings::add);
     history.starvation().finding().ifPresent(findings::add);
     return status.starved().withoutSymptoms(storage.self(), findings);
   }
@@ -175,9 +175,7 @@ final class NodeFindings {
                 findings.add(
                     new Finding(AlertType.COPIES_DIFFERED, "server " + self + " " + problem)));
     checksums
-        .next(
-            DiskFindings.corruptBlocks(self, disks.service(), disks.open()),
-            storage.runtime().nanoTime())
+        .next(DiskFindings.corruptBlocks(self, disks.service(), disks.open()), System.nanoTime())
         .ifPresent(findings::add);
     status
         .damage()
@@ -201,7 +199,7 @@ final class NodeFindings {
 
   List<Finding> ofCluster() {
     List<Finding> findings =
-        new ArrayList<>(volumeFindings.next(storage.runtime().nanoTime(), history.alerts().open()));
+        new ArrayList<>(volumeFindings.next(System.nanoTime(), history.alerts().open()));
     LoadFindings.ofCluster(volumes.data().load().get()).ifPresent(findings::add);
     history.capacity().overcommit(0).ifPresent(findings::add);
     history.writable().shortage().ifPresent(findings::add);

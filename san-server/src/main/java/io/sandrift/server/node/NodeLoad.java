@@ -89,8 +89,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         new SimulatedLink(
             portals.server()::listSessions,
             settings.get(ServerSettings.LOAD_SIMULATED_LINK),
-            DemoFiles.ofThisServer().map(DemoFiles::link).orElse(null),
-            storage.runtime());
+            DemoFiles.ofThisServer().map(DemoFiles::link).orElse(null));
 
     LoadGauges.register(measurements, portals.server().dataInFlight());
     this.sampler =

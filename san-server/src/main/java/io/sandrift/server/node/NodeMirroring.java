@@ -56,8 +56,7 @@ final class NodeMirroring {
             volumes.upkeep().trash(),
             spec -> withDefaults(spec, settings, admission),
             volumes.data().space(),
-            volumes.upkeep().clock(),
-            storage.runtime());
+            volumes.upkeep().clock());
     Mirroring mirroring =
         parts.add(
             new Mirroring(

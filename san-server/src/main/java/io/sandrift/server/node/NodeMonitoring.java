@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import com.codahale.metrics.Counter;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.distribution.Distribution;
@@ -116,7 +117,7 @@ record NodeMonitoring(
             () -> storedByCopies(queries.usage(), volumes.catalogCache()),
             volumes.data().disks().classes()::rebuildMargins);
     StarvationWatch starvation =
-        parts.add(new StarvationWatch(self, storage.runtime().worker("starvation"), metrics));
+        parts.add(new StarvationWatch(self, new Worker("starvation"), metrics));
     queries.status().followAlerts(alerts);
     return new NodeMonitoring(
         trends, promises, capacity, disks, writable, alerts, starvation, cluster.membership());

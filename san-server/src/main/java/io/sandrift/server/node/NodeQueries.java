@@ -51,9 +51,7 @@ record NodeQueries(
             scrub::problem,
             volumes.data().disks().service()::settledStatuses);
     ZooKeeperConnectionState link =
-        parts.add(
-            new ZooKeeperConnectionState(
-                storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
+        parts.add(new ZooKeeperConnectionState(storage.zookeeper(), storage.ensemble(), clock));
     PeerQueries questions = parts.add(new PeerQueries(cluster.peers().calls()));
     CatalogCache catalogCache = volumes.catalogCache();
     UsageQuery usageQuery =

@@ -51,8 +51,7 @@ final class NodeTrash {
                 storage.catalogCache(),
                 () -> data.disks().open().working().stream().map(NodeTrash::fill).toList(),
                 () -> cluster.membership().isFirst(storage.self()),
-                clock::earliest,
-                storage.runtime()));
+                clock::earliest));
     purger.start();
     SpaceRequests.serve(
         new PeerRpc(cluster.peers().calls()),

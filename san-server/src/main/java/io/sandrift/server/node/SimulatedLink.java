@@ -4,7 +4,6 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.session.Session;
 import java.io.IOException;
@@ -47,12 +46,8 @@ final class SimulatedLink implements AutoCloseable {
    * @param usualMbits 0 for no limit
    * @param file if it exists, it holds a speed that overrides {@code usualMbits}
    */
-  SimulatedLink(
-      Supplier<List<Session>> sessions,
-      int usualMbits,
-      @Nullable Path file,
-      ServerRuntime runtime) {
-    this.thread = runtime.worker("simulated-link");
+  SimulatedLink(Supplier<List<Session>> sessions, int usualMbits, @Nullable Path file) {
+    this.thread = new Worker("simulated-link");
     this.sharing = thread.whileNeeded(PAUSE, this::share);
     this.sessions = sessions;
     this.usualMbits = usualMbits;

@@ -37,7 +37,7 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
 
   SnapshotScheduleLoop(
       StorageStage storage, ClusterStage cluster, VolumeStage volumes, SnapshotSpaceCheck room) {
-    this.threads = storage.runtime().worker("schedules", THREADS);
+    this.threads = new Worker("schedules", THREADS);
     this.room = room;
     this.imports = volumes.access().imports();
     this.self = storage.self();

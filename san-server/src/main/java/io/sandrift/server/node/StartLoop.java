@@ -1,7 +1,6 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.setup.SetupException;
 import java.time.Duration;
@@ -50,13 +49,8 @@ final class StartLoop<T> implements AutoCloseable {
    * @param stopping counted down by {@link #close}, so that an attempt can end its waits
    * @param pause after a failed attempt
    */
-  StartLoop(
-      Attempt<T> attempt,
-      Consumer<T> onRestarted,
-      CountDownLatch stopping,
-      Duration pause,
-      ServerRuntime runtime) {
-    this.restarts = runtime.worker("restart");
+  StartLoop(Attempt<T> attempt, Consumer<T> onRestarted, CountDownLatch stopping, Duration pause) {
+    this.restarts = new Worker("restart");
     // Starts the thread now, before priorities can be lowered: a restart's threads inherit its own.
     restarts.execute(() -> {});
     this.onRestarted = onRestarted;

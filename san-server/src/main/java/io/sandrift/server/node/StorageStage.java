@@ -4,7 +4,6 @@ import io.sandrift.load.ensemble.ConnectionGate;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
@@ -46,11 +45,9 @@ record StorageStage(
     Ensemble ensemble,
     CuratorFramework zookeeper,
     CatalogCache catalogCache,
-    StartupCatalogCheck catalog,
-    ServerRuntime runtime) {
+    StartupCatalogCheck catalog) {
 
-  static StorageStage open(
-      NodeSettings settings, ZooKeeperWait wait, ServerRuntime runtime, CloseableStack parts)
+  static StorageStage open(NodeSettings settings, ZooKeeperWait wait, CloseableStack parts)
       throws SetupException {
     Optional<DiskOwner> owner = DiskOwner.ofNewDataDirectory(settings);
     if (owner.isPresent()) {
@@ -71,7 +68,7 @@ record StorageStage(
     CatalogCache catalogCache;
     ConnectionGate gate = new ConnectionGate();
     try {
-      ensemble = ensemble(settings, directory, runtime, parts);
+      ensemble = ensemble(settings, directory, parts);
       zookeeper = connect(settings, wait, ensemble, gate, directory, parts);
       catalogCache = parts.add(new CatalogCache(zookeeper));
       catalogCache.preload();
@@ -83,7 +80,7 @@ record StorageStage(
     StartupCatalogCheck catalog =
         StartupCatalogCheck.run(settings, directory, disk, zookeeper, catalogCache, parts);
     gate.guardBy(catalog.check()::admits);
-    return new StorageStage(directory, disk, ensemble, zookeeper, catalogCache, catalog, runtime);
+    return new StorageStage(directory, disk, ensemble, zookeeper, catalogCache, catalog);
   }
 
   /**
@@ -143,14 +140,12 @@ record StorageStage(
   }
 
   private static Ensemble ensemble(
-      NodeSettings settings, DataDirectory directory, ServerRuntime runtime, CloseableStack parts)
-      throws SetupException {
+      NodeSettings settings, DataDirectory directory, CloseableStack parts) throws SetupException {
     if (!settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
       return ZooKeeperAccess.ofSettings(settings);
     }
     int port = settings.get(ServerSettings.ZOOKEEPER_EMBEDDED_PORT);
-    EmbeddedZooKeeper inside =
-        parts.add(EmbeddedZooKeeper.start(directory.zookeeper(), port, runtime));
+    EmbeddedZooKeeper inside = parts.add(EmbeddedZooKeeper.start(directory.zookeeper(), port));
     return ZooKeeperAccess.ofEmbedded(inside.connectString(), directory.zookeeperPassword());
   }
 

@@ -78,8 +78,7 @@ record VolumeMaintenance(
                     disks.open(),
                     lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage))),
                 cluster.peers().calls(),
-                trash::purgeOldestIn,
-                storage.runtime()));
+                trash::purgeOldestIn));
     snapshots.start(guard::beforeCollecting);
     DiskScrubs scrubs =
         parts.add(

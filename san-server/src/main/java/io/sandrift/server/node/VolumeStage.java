@@ -116,8 +116,7 @@ record VolumeStage(
             storage.zookeeper(),
             cluster.peers().calls(),
             cluster::servers,
-            access.lost(),
-            storage.runtime());
+            access.lost());
     disconnects.start(access.lists(), cluster.longWork());
     return new VolumeStage(
         catalog, catalogCache, access, data, hosting, placer, idle, upkeep, disconnects);
@@ -141,8 +140,7 @@ record VolumeStage(
       NodeSettings settings, StorageStage storage, ClusterStage cluster, NodeData data) {
     NodeLoad load = data.load();
     UnresponsiveServers unresponsive =
-        new UnresponsiveServers(
-            storage.self(), cluster.peers().calls(), storage.runtime()::nanoTime);
+        new UnresponsiveServers(storage.self(), cluster.peers().calls(), System::nanoTime);
     return new VolumePlacer(
         storage.zookeeper(),
         cluster.membership()::members,
@@ -175,8 +173,7 @@ record VolumeStage(
             network,
             data.replication(),
             placer,
-            data.guard()::beforeOpening,
-            storage.runtime());
+            data.guard()::beforeOpening);
     opener.findVolumesBy(storage.catalogCache()::volumesOf);
     return opener;
   }
@@ -247,12 +244,7 @@ record VolumeStage(
     parts
         .add(
             new DeletionSweep(
-                storage.self(),
-                hosting,
-                marks,
-                cluster::servers,
-                data.departures()::isRemoved,
-                storage.runtime()))
+                storage.self(), hosting, marks, cluster::servers, data.departures()::isRemoved))
         .start();
     upkeep
         .snapshots()

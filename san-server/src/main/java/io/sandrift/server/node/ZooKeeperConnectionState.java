@@ -3,7 +3,6 @@ package io.sandrift.server.node;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import java.time.Instant;
@@ -31,7 +30,6 @@ final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
 
   private record Reading(long nanos, Optional<EnsembleState> state) {}
 
-  private final ServerRuntime runtime;
   private final CuratorFramework zookeeper;
   private final String connectString;
   private final boolean isManaged;
@@ -44,10 +42,8 @@ final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
   /**
    * @param zookeeper connected
    */
-  ZooKeeperConnectionState(
-      CuratorFramework zookeeper, Ensemble ensemble, InstantSource clock, ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.reading = runtime.worker("ensemble-status");
+  ZooKeeperConnectionState(CuratorFramework zookeeper, Ensemble ensemble, InstantSource clock) {
+    this.reading = new Worker("ensemble-status");
     this.zookeeper = zookeeper;
     this.connectString = ensemble.connectString();
     this.isManaged = ensemble.fallback() != null;
@@ -75,7 +71,7 @@ final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
     if (awaySince != null) {
       return Optional.empty();
     }
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     Reading shared = last;
     if (shared != null && now - shared.nanos() < CACHE_NANOS) {
       return shared.state();

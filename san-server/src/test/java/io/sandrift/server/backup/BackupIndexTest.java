@@ -3,7 +3,6 @@ package io.sandrift.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.Repository;
@@ -50,7 +49,7 @@ class BackupIndexTest {
             });
     repository.write(withoutDescent(FUTURE, "db", 1, 2000), Instant.EPOCH, Runnable::run);
     repository.write(withoutDescent(LAST, "orders", 2, 1000), Instant.EPOCH, Runnable::run);
-    index = new BackupIndex(repository, TargetLedger.EMPTY, new ServerRuntime());
+    index = new BackupIndex(repository, TargetLedger.EMPTY);
   }
 
   private static BackupRoot withoutDescent(
@@ -118,16 +117,14 @@ class BackupIndexTest {
                 getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, distance);
     index =
         new BackupIndex(
-            Repository.find(far, "", Repository.Retry.NEVER).orElseThrow(),
-            TargetLedger.EMPTY,
-            new ServerRuntime());
+            Repository.find(far, "", Repository.Retry.NEVER).orElseThrow(), TargetLedger.EMPTY);
 
     assertThat(index.read(index.names())).hasSize(32);
     assertThat(most).hasValueGreaterThan(6);
   }
 
   private List<BackupRoot> poll(String name) {
-    return new BackupIndex(repository, TargetLedger.EMPTY, new ServerRuntime())
+    return new BackupIndex(repository, TargetLedger.EMPTY)
         .latestOfEach(volume -> true, its -> its.name().equals(name));
   }
 

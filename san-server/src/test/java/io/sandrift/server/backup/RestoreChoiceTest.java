@@ -6,7 +6,6 @@ import static io.sandrift.server.backup.RestorePlan.State.UNCLEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.Repository;
@@ -42,7 +41,7 @@ class RestoreChoiceTest {
   }
 
   private BackupIndex index() {
-    return new BackupIndex(repository, TargetLedger.EMPTY, new ServerRuntime());
+    return new BackupIndex(repository, TargetLedger.EMPTY);
   }
 
   private BackupJob job(String... volumes) {

@@ -3,7 +3,6 @@ package io.sandrift.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(10)
 class TargetCallsTest {
 
-  private final TargetCalls calls = new TargetCalls("file:///nas", new ServerRuntime());
+  private final TargetCalls calls = new TargetCalls("file:///nas");
   private final CompletableFuture<String> share = new CompletableFuture<>();
 
   @AfterEach

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.HostingServer;
 import io.sandrift.server.hosting.InternalDisks;
@@ -99,8 +98,7 @@ final class DiskServer implements AutoCloseable {
                 root,
                 options,
                 REBUILD_AFTER,
-                () -> false,
-                new ServerRuntime()),
+                () -> false),
             disks,
             registry,
             counters,

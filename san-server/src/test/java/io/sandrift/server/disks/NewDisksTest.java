@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,8 +40,7 @@ class NewDisksTest {
             root,
             StoreOptions.DEFAULT,
             Duration.ZERO,
-            () -> false,
-            new ServerRuntime()));
+            () -> false));
   }
 
   private boolean check(Path path) throws IOException {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Disk;
@@ -75,7 +74,7 @@ class PartitionCopierTest {
     run(source, BlockRequest.Operation.WRITE, 0, 2);
     run(source, BlockRequest.Operation.WRITE, 2, 3);
 
-    copier.copyWritten(Duration.ofMinutes(1), new ServerRuntime());
+    copier.copyWritten(Duration.ofMinutes(1));
 
     assertThat(run(target, BlockRequest.Operation.READ, 0, 0)).isEqualTo(2);
     assertThat(run(target, BlockRequest.Operation.READ, 2, 0)).isEqualTo(3);
@@ -91,7 +90,7 @@ class PartitionCopierTest {
     copier.copyAll(() -> {});
     run(source, BlockRequest.Operation.WRITE, last, 3);
     assertThat(copier.backlog()).isOne();
-    copier.copyWritten(Duration.ofMinutes(1), new ServerRuntime());
+    copier.copyWritten(Duration.ofMinutes(1));
 
     for (long unit = last - 40; unit <= last; unit += 2) {
       assertThat(run(target, BlockRequest.Operation.READ, unit, 0)).isEqualTo(unit < last ? 2 : 3);
@@ -102,7 +101,7 @@ class PartitionCopierTest {
   void aUnitThatIsFreedDuringTheCopyIsFreedAtTheTarget() throws Exception {
     source.extents().erase(0);
 
-    copier.copyWritten(Duration.ofMinutes(1), new ServerRuntime());
+    copier.copyWritten(Duration.ofMinutes(1));
 
     assertThat(target.extents().isAllocated(0)).isFalse();
   }

@@ -1,7 +1,6 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -28,12 +27,7 @@ public final class TestMoves {
       throws StoreException {
     Relocation move =
         new Relocation(
-            self,
-            disks,
-            volume,
-            disks.opened(volume.spec().id()).orElseThrow(),
-            isStopping,
-            new ServerRuntime());
+            self, disks, volume, disks.opened(volume.spec().id()).orElseThrow(), isStopping);
     try (Relocation.TargetWrites arrival = new Relocation.TargetWrites()) {
       move.move(Map.of(partition, to), arrival, beforeEachStep::run);
       PartitionState entry = volume.refresh().join().entry(partition);

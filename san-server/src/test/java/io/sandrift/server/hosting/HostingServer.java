@@ -7,7 +7,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
@@ -128,12 +127,11 @@ public final class HostingServer implements AutoCloseable {
             new VolumeOpener.Network(peers, links, io.next(), TIMEOUT),
             replication,
             new VolumePlacer(zookeeper, List::of, cluster::places, new TrustedCatalog()),
-            lineage -> {},
-            new ServerRuntime());
+            lineage -> {});
     opener.findVolumesBy(catalogCache::volumesOf);
     VolumeCatalog catalog =
         new CachedCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), catalogCache);
-    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, new ServerRuntime());
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false);
     hosting =
         new Hosting(
             opener,
@@ -151,8 +149,7 @@ public final class HostingServer implements AutoCloseable {
             new Holds(catalogCache, new Lineages(zookeeper, Clock.systemUTC())),
             new LocalLineageAccess(online, disks, hosting::flush),
             calls,
-            lineage -> false,
-            new ServerRuntime());
+            lineage -> false);
     scrubs = new DiskScrubs(disks, store -> new BlockRepairer(store, online, replication, catalog));
   }
 

@@ -14,7 +14,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
@@ -673,12 +672,7 @@ class HostingTest {
 
   private DeletionSweep sweep(Hosting volumes) {
     return new DeletionSweep(
-        SELF,
-        volumes,
-        new DeletionMarks(zookeeper, Clock.systemUTC()),
-        Set::of,
-        id -> false,
-        new ServerRuntime());
+        SELF, volumes, new DeletionMarks(zookeeper, Clock.systemUTC()), Set::of, id -> false);
   }
 
   private int ofZooKeeper(String attribute) throws Exception {
@@ -698,7 +692,7 @@ class HostingTest {
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
     Disks disks = OneDisk.of(SELF, dataDirectory);
-    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, new ServerRuntime());
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false);
     return new Hosting(
         new VolumeOpener(
             SELF,
@@ -729,8 +723,7 @@ class HostingTest {
                         FreeSpaceByClass.UNKNOWN,
                         ClusterSpace.UNKNOWN),
                 new TrustedCatalog()),
-            lineage -> {},
-            new ServerRuntime()),
+            lineage -> {}),
         followed,
         catalogCache,
         presentation,

@@ -3,7 +3,6 @@ package io.sandrift.server.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +20,7 @@ class SpaceRequestsTest {
           server -> {
             questions.add(new CompletableFuture<>());
             return questions.get(questions.size() - 1);
-          },
-          new ServerRuntime());
+          });
 
   @Test
   void aWriteWaitsUntilEveryServerHasDeclinedOrFailed() {

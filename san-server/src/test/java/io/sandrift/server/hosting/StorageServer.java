@@ -6,7 +6,6 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
@@ -163,17 +162,13 @@ public final class StorageServer implements AutoCloseable {
                         FreeSpaceByClass.UNKNOWN,
                         ClusterSpace.UNKNOWN),
                 new TrustedCatalog()),
-            lineage -> {},
-            new ServerRuntime());
+            lineage -> {});
   }
 
   public void open(Volume opened) throws Exception {
     volume = opener.open(LineageSpec.of(opened));
     disk =
-        opener.open(
-            volume,
-            new PublishedLun(
-                new LunSpec(opened, null), (servers, since) -> false, new ServerRuntime()));
+        opener.open(volume, new PublishedLun(new LunSpec(opened, null), (servers, since) -> false));
   }
 
   OpenLineage volume() {

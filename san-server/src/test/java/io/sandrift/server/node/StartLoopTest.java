@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.SetupException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -84,7 +83,6 @@ class StartLoopTest {
         },
         again -> {},
         new CountDownLatch(1),
-        Duration.ZERO,
-        new ServerRuntime());
+        Duration.ZERO);
   }
 }

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.CatalogException;
@@ -41,7 +40,6 @@ public final class Revocations {
   private static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  private final ServerRuntime runtime;
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final LostLogins lost;
@@ -59,9 +57,7 @@ public final class Revocations {
       LostLogins lost,
       ExtendedCopyLogins copies,
       Function<VolumeId, Set<ServerId>> primaries,
-      Duration timeout,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
+      Duration timeout) {
     this.zookeeper = zookeeper;
     this.peers = new PeerRpc(peers);
     this.lost = lost;
@@ -158,9 +154,9 @@ public final class Revocations {
   public SortedSet<ServerId> fenceAtPrimaries(VolumeId lineage) {
     Set<VolumeId> lineages = new HashSet<>(await(copies.revokeOrphans(lineage)));
     lineages.add(lineage);
-    long end = runtime.nanoTime() + timeout.toNanos();
+    long end = System.nanoTime() + timeout.toNanos();
     SortedSet<ServerId> missing = askPrimaries(lineages);
-    while (!missing.isEmpty() && end - runtime.nanoTime() > 0) {
+    while (!missing.isEmpty() && end - System.nanoTime() > 0) {
       LockSupport.parkNanos(PAUSE.toNanos());
       missing = askPrimaries(lineages);
     }

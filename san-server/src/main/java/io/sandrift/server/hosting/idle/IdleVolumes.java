@@ -4,7 +4,6 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Deferral;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.ClosableLineage;
@@ -91,7 +90,6 @@ public final class IdleVolumes implements AutoCloseable {
    */
   record Open(UUID lineage, long millis) {}
 
-  private final ServerRuntime runtime;
   private final ServerId self;
   private final Hosting hosting;
   private final VolumePlacer placer;
@@ -129,8 +127,7 @@ public final class IdleVolumes implements AutoCloseable {
       PeerCalls calls,
       Supplier<Set<ServerId>> members,
       Duration closeAfter) {
-    this.runtime = volumes.runtime();
-    this.thread = runtime.worker("idle-volumes");
+    this.thread = new Worker("idle-volumes");
     this.self = self;
     this.hosting = hosting;
     this.placer = placer;
@@ -338,7 +335,7 @@ public final class IdleVolumes implements AutoCloseable {
 
   private void closeIfUnused(ClosableLineage volume) {
     Watch watch = watch(volume);
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     VolumeId id = volume.spec().id();
     // The longer others refuse, the less often they are asked.
     boolean isTooSoon = now - watch.triedAt < Math.min((now - watch.busyAt) / 4, STUCK.toNanos());
@@ -370,7 +367,7 @@ public final class IdleVolumes implements AutoCloseable {
     Watch watch = watches.computeIfAbsent(volume, first -> new Watch());
     if (watch.mapVersion != volume.map().version()) {
       watch.mapVersion = volume.map().version();
-      watch.changedAt = runtime.nanoTime();
+      watch.changedAt = System.nanoTime();
       watch.busyAt = watch.changedAt;
       watch.triedAt = watch.changedAt;
     }
@@ -382,6 +379,6 @@ public final class IdleVolumes implements AutoCloseable {
   }
 
   private boolean hasPassed(long sinceNanos, Duration time) {
-    return runtime.nanoTime() - sinceNanos >= time.toNanos();
+    return System.nanoTime() - sinceNanos >= time.toNanos();
   }
 }

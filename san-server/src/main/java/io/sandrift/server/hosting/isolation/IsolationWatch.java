@@ -70,7 +70,7 @@ public final class IsolationWatch implements AutoCloseable {
       SplitWatch splits,
       DiskHealth disk,
       BooleanSupplier isAlone) {
-    this.thread = volumes.runtime().worker("isolation");
+    this.thread = new Worker("isolation");
     this.rounds = thread.whileNeeded(this::pause, this::round);
     this.disk = disk;
     this.isAlone = isAlone;

@@ -10,7 +10,6 @@ import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.RunningClock;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
@@ -97,7 +96,6 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   private record Removal(VolumeId volume, ServerId server) {}
 
-  private final ServerRuntime runtime;
   private final ServerId self;
   private final Inputs inputs;
   private final CuratorFramework zookeeper;
@@ -131,17 +129,11 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private volatile SplitStatus standing = SplitStatus.WHOLE;
   private volatile Map<ServerId, PathFault> faults = Map.of();
 
-  public SplitWatch(
-      ServerId self,
-      PeerCalls calls,
-      CuratorFramework zookeeper,
-      Inputs inputs,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.thread = runtime.worker("splits");
-    this.waiting = runtime.worker("splits-zk");
+  public SplitWatch(ServerId self, PeerCalls calls, CuratorFramework zookeeper, Inputs inputs) {
+    this.thread = new Worker("splits");
+    this.waiting = new Worker("splits-zk");
     this.ticks = thread.whileNeeded(() -> Duration.ofMillis(this.pause), this::tick);
-    this.provedAtNanos = runtime.nanoTime() - PING_TIMEOUT.toNanos();
+    this.provedAtNanos = System.nanoTime() - PING_TIMEOUT.toNanos();
     this.self = self;
     this.inputs = inputs;
     this.zookeeper = zookeeper;
@@ -150,10 +142,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
     this.rule = new SplitRule(self, facts);
     this.lag =
         new LagReports(
-            inputs.stretch(),
-            inputs.rebuildAfter(),
-            runtime::nanoTime,
-            RunningClock.SYSTEM::paused);
+            inputs.stretch(), inputs.rebuildAfter(), System::nanoTime, RunningClock.SYSTEM::paused);
     this.table =
         ZnodeTable.single(
             zookeeper,
@@ -378,7 +367,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
             waiting
                 .submit(() -> QuorumSync.sendOnce(zookeeper))
                 .thenCompose(synced -> synced)
-                .thenRun(() -> provedAtNanos = runtime.nanoTime()));
+                .thenRun(() -> provedAtNanos = System.nanoTime()));
   }
 
   /** One at a time. A request that fails is made again by a later tick. */
@@ -455,10 +444,10 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private byte[] replyTo(ServerId caller, byte[] ping) {
     lag.read(caller, ping);
     boolean isReady =
-        isSettled && runtime.nanoTime() - provedAtNanos < 2 * IsolationRule.ROUND.toNanos();
+        isSettled && System.nanoTime() - provedAtNanos < 2 * IsolationRule.ROUND.toNanos();
     if (ping.length > 0
         && ping[0] != 0
-        && runtime.nanoTime() - provedAtNanos > IsolationRule.ROUND.toNanos() / 2) {
+        && System.nanoTime() - provedAtNanos > IsolationRule.ROUND.toNanos() / 2) {
       thread.execute(this::askZooKeeper);
     }
     return lag.write(

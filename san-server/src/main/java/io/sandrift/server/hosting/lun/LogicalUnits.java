@@ -3,7 +3,6 @@ package io.sandrift.server.hosting.lun;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.LunStateMessage.Answer;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -97,8 +96,7 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
       PeerCalls peers,
       CuratorFramework zookeeper,
       Duration sessionTimeout,
-      BooleanSupplier isDiskHung,
-      ServerRuntime runtime) {
+      BooleanSupplier isDiskHung) {
     this(
         self,
         peers,
@@ -106,7 +104,7 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
         new LunStateZnodes(zookeeper),
         sessionTimeout,
         isDiskHung,
-        runtime.worker("units"),
+        new Worker("units"),
         BootClock.SYSTEM);
   }
 

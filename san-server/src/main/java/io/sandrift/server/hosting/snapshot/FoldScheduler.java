@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.volume.catalog.CatalogException;
@@ -34,16 +33,13 @@ final class FoldScheduler {
 
   private record Retry(long atNanos, long pauseNanos) {}
 
-  private final ServerRuntime runtime;
   private final ServerId self;
   private final KnownLineages known;
   private final Consumer<VolumeId> fold;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private final Map<VolumeId, Retry> waiting = new HashMap<>();
 
-  FoldScheduler(
-      ServerId self, KnownLineages known, Consumer<VolumeId> fold, ServerRuntime runtime) {
-    this.runtime = runtime;
+  FoldScheduler(ServerId self, KnownLineages known, Consumer<VolumeId> fold) {
     this.self = self;
     this.known = known;
     this.fold = fold;
@@ -58,14 +54,14 @@ final class FoldScheduler {
   boolean runOnce() {
     for (VolumeId id : Set.copyOf(changed)) {
       changed.remove(id);
-      waiting.putIfAbsent(id, new Retry(runtime.nanoTime(), FIRST_PAUSE.toNanos()));
+      waiting.putIfAbsent(id, new Retry(System.nanoTime(), FIRST_PAUSE.toNanos()));
     }
     Map.copyOf(waiting).forEach(this::check);
     return !waiting.isEmpty();
   }
 
   private void check(VolumeId id, Retry retry) {
-    if (runtime.nanoTime() - retry.atNanos() < 0) {
+    if (System.nanoTime() - retry.atNanos() < 0) {
       return;
     }
     try {
@@ -78,7 +74,7 @@ final class FoldScheduler {
       waiting.put(
           id,
           new Retry(
-              runtime.nanoTime() + retry.pauseNanos(),
+              System.nanoTime() + retry.pauseNanos(),
               Math.min(2 * retry.pauseNanos(), LONGEST_PAUSE.toNanos())));
     }
   }

@@ -1,6 +1,5 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
@@ -43,15 +42,15 @@ final class RetryableSnapshotException extends RuntimeException {
    *
    * @param failure the start of the error message on timeout
    */
-  static <T> T retry(ServerRuntime runtime, Duration timeout, String failure, Supplier<T> attempt) {
-    long deadline = runtime.nanoTime() + timeout.toNanos();
+  static <T> T retry(Duration timeout, String failure, Supplier<T> attempt) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     for (long pause = FIRST_PAUSE.toMillis();
         ;
         pause = Math.min(2 * pause, LONGEST_PAUSE.toMillis())) {
       try {
         return attempt.get();
       } catch (RetryableSnapshotException retryable) {
-        if (runtime.nanoTime() - deadline > 0) {
+        if (System.nanoTime() - deadline > 0) {
           throw new UnavailableException(
               failure + ": " + retryable.getMessage() + "; see 'sandrift cluster status'",
               retryable);

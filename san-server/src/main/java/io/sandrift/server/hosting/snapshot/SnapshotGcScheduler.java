@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
@@ -61,7 +60,6 @@ final class SnapshotGcScheduler {
    */
   private record Due(Pass pass, SnapshotGcTimes times, boolean isLast) {}
 
-  private final ServerRuntime runtime;
   private final LocalLineageAccess lineages;
   private final Consumer<Lineage> guard;
   private final BooleanSupplier shouldContinue;
@@ -76,11 +74,7 @@ final class SnapshotGcScheduler {
   private Map<VolumeId, SnapshotGcTimes> times = Map.of();
 
   SnapshotGcScheduler(
-      LocalLineageAccess lineages,
-      Consumer<Lineage> guard,
-      BooleanSupplier shouldContinue,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
+      LocalLineageAccess lineages, Consumer<Lineage> guard, BooleanSupplier shouldContinue) {
     this.guard = guard;
     this.lineages = lineages;
     this.shouldContinue = shouldContinue;
@@ -110,8 +104,8 @@ final class SnapshotGcScheduler {
     for (Due each : due) {
       VolumeId id = each.pass().lineage.id();
       boolean isComplete = each.pass().isComplete && !lineages.disks().lacksStoreOf(id);
-      each.times().passed(isComplete, runtime.nanoTime());
-      each.times().delay().passed(runtime.nanoTime(), usedBytes(id));
+      each.times().passed(isComplete, System.nanoTime());
+      each.times().delay().passed(System.nanoTime(), usedBytes(id));
       if (isComplete && each.isLast()) {
         kept.remove(id);
       }
@@ -143,14 +137,14 @@ final class SnapshotGcScheduler {
         || SnapshotGcTimes.ended(closed.lineage()) == 0) {
       return false;
     }
-    if (its.isDue(closed.lineage(), closed.map().version(), runtime.nanoTime())) {
+    if (its.isDue(closed.lineage(), closed.map().version(), System.nanoTime())) {
       due.add(new Due(guarded(closed.spec(), closed.lineage()), its, !its.needsFollowUp()));
     }
     return true;
   }
 
   private boolean mustCollect(Lineage lineage, int mapVersion, SnapshotGcTimes its) {
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     its.delay().observe(SnapshotGcTimes.live(lineage), usedBytes(lineage.id()));
     return its.isDue(lineage, mapVersion, now)
         && !(degraded.isEmpty() && its.delay().mayWait(now, () -> usages(lineage.id())));
@@ -219,7 +213,7 @@ final class SnapshotGcScheduler {
     if (passes.isEmpty() || disks.isEmpty()) {
       return;
     }
-    try (Worker threads = runtime.worker("snapshots-free", disks.size())) {
+    try (Worker threads = new Worker("snapshots-free", disks.size())) {
       List<CompletableFuture<?>> ends = new ArrayList<>();
       for (Disk disk : disks) {
         ends.add(threads.submit(() -> passes.forEach(pass -> collect(pass, disk))));

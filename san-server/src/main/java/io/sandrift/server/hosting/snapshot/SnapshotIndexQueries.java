@@ -1,6 +1,5 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.SnapshotGate;
@@ -57,11 +56,9 @@ final class SnapshotIndexQueries {
 
   record Usage(Map<Long, ViewUsage> byView) {}
 
-  private final ServerRuntime runtime;
   private final LocalLineageAccess lineages;
 
-  SnapshotIndexQueries(LocalLineageAccess lineages, ServerRuntime runtime) {
-    this.runtime = runtime;
+  SnapshotIndexQueries(LocalLineageAccess lineages) {
     this.lineages = lineages;
   }
 
@@ -70,7 +67,7 @@ final class SnapshotIndexQueries {
    * @param counting counts sizes, so that a backup's requests never wait for that
    */
   void serve(PeerRpc rpc, Worker counting) {
-    SnapshotSizeCache sizes = new SnapshotSizeCache(counting, this::usage, runtime::nanoTime);
+    SnapshotSizeCache sizes = new SnapshotSizeCache(counting, this::usage, System::nanoTime);
     rpc.serve(CHANGES, (from, ask) -> CompletableFuture.completedFuture(changes(ask)));
     rpc.serve(USAGE, (from, share) -> sizes.of(share));
   }
@@ -111,7 +108,7 @@ final class SnapshotIndexQueries {
     VolumeId id = new VolumeId(ask.share().lineage());
     int unitBytes = lineages.get(id).layout().unitBytes();
 
-    long deadline = runtime.nanoTime() + PAGE_TIME.toNanos();
+    long deadline = System.nanoTime() + PAGE_TIME.toNanos();
     List<ChangedRanges.Range> ranges = new ArrayList<>();
     for (long unit = nextToScan(ask, ask.offset() / unitBytes); unit >= 0; ) {
       long end = unit + STEP_BYTES / unitBytes;
@@ -130,7 +127,7 @@ final class SnapshotIndexQueries {
             return true;
           });
       if (ranges.size() >= Math.min(ask.enough(), PAGE_RANGES)
-          || runtime.nanoTime() - deadline > 0) {
+          || System.nanoTime() - deadline > 0) {
         ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
         return new ChangedRanges(ranges, end * unitBytes);
       }

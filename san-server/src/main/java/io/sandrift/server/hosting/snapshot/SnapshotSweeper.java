@@ -4,7 +4,6 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
@@ -32,12 +31,8 @@ public final class SnapshotSweeper implements AutoCloseable {
   private final Worker thread;
 
   public SnapshotSweeper(
-      Holds holds,
-      CatalogCache catalogCache,
-      ServerId self,
-      Supplier<List<Member>> members,
-      ServerRuntime runtime) {
-    this.thread = runtime.deferrableWorker("sweeper");
+      Holds holds, CatalogCache catalogCache, ServerId self, Supplier<List<Member>> members) {
+    this.thread = Worker.deferrable("sweeper");
     this.holds = holds;
     this.catalogCache = catalogCache;
     this.self = self;

@@ -2,7 +2,6 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -86,7 +85,6 @@ public final class Snapshots implements AutoCloseable {
    */
   private static final Duration ROUND_WITHOUT_CHANGE = Duration.ofSeconds(15);
 
-  private final ServerRuntime runtime;
   private final VolumeCatalog catalog;
   private final Lineages lineages;
   private final Holds holds;
@@ -114,15 +112,13 @@ public final class Snapshots implements AutoCloseable {
       Holds holds,
       LocalLineageAccess hosted,
       PeerCalls calls,
-      Predicate<VolumeId> purgeFromTrash,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.timer = runtime.worker("cuts");
-    this.querying = runtime.worker("index-survey", 2);
-    this.counting = runtime.worker("index-sizes", 2);
-    this.housekeeping = runtime.worker("snapshots");
-    this.collecting = runtime.worker("snapshots");
-    this.folding = runtime.worker("snapshots");
+      Predicate<VolumeId> purgeFromTrash) {
+    this.timer = new Worker("cuts");
+    this.querying = new Worker("index-survey", 2);
+    this.counting = new Worker("index-sizes", 2);
+    this.housekeeping = new Worker("snapshots");
+    this.collecting = new Worker("snapshots");
+    this.folding = new Worker("snapshots");
     this.purgeFromTrash = purgeFromTrash;
     this.catalog = catalog;
     this.lineages = holds.lineages();
@@ -141,9 +137,9 @@ public final class Snapshots implements AutoCloseable {
    */
   public void start(Consumer<Lineage> guard) {
     new SnapshotBarrierHandler(hosted, timer).serve(rpc);
-    new SnapshotIndexQueries(hosted, runtime).serve(new PeerRpc(calls, querying), counting);
+    new SnapshotIndexQueries(hosted).serve(new PeerRpc(calls, querying), counting);
     SnapshotGcScheduler collector =
-        new SnapshotGcScheduler(hosted, guard, () -> !collecting.isClosed(), runtime);
+        new SnapshotGcScheduler(hosted, guard, () -> !collecting.isClosed());
     new PeerRpc(calls, collecting)
         .serve(
             BranchFolding.EMPTY_BRANCHES,
@@ -168,7 +164,7 @@ public final class Snapshots implements AutoCloseable {
   public void startFolding(ServerId self, Supplier<Set<ServerId>> servers) {
     KnownLineages known = hosted.volumes().known();
     branches = new BranchFolding(this::freshMapWithoutOpening, servers, rpc);
-    FoldScheduler scheduler = new FoldScheduler(self, known, this::foldWhatIsDue, runtime);
+    FoldScheduler scheduler = new FoldScheduler(self, known, this::foldWhatIsDue);
     OnDemandTask rounds = folding.whileNeeded(ROUND, scheduler::runOnce);
     known.watch(
         id -> {
@@ -206,7 +202,6 @@ public final class Snapshots implements AutoCloseable {
   private void foldIfAtBranchLimit(Lineage lineage, long origin) {
     if (FoldRules.isNeededFor(lineage, origin)) {
       RetryableSnapshotException.retry(
-          runtime,
           RETRY_TIMEOUT,
           "the data of deleted clones and rollbacks must be merged before another is made",
           () -> {
@@ -285,7 +280,6 @@ public final class Snapshots implements AutoCloseable {
         volumes,
         () ->
             RetryableSnapshotException.retry(
-                runtime,
                 RETRY_TIMEOUT,
                 "no snapshot can be taken",
                 () ->
@@ -348,7 +342,6 @@ public final class Snapshots implements AutoCloseable {
     Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
     AtomicInteger cuts = new AtomicInteger();
     return RetryableSnapshotException.retry(
-        runtime,
         RETRY_TIMEOUT,
         "no snapshot was taken",
         () -> {
@@ -541,7 +534,7 @@ public final class Snapshots implements AutoCloseable {
     try {
       restored =
           RetryableSnapshotException.retry(
-              runtime, RETRY_TIMEOUT, "the volume wasn't rolled back", () -> unlessBusy(commit));
+              RETRY_TIMEOUT, "the volume wasn't rolled back", () -> unlessBusy(commit));
     } catch (LineageException | VolumeRefusedException refused) {
       before.ifPresent(point -> delete(kept));
       throw refused;
@@ -552,7 +545,6 @@ public final class Snapshots implements AutoCloseable {
         name,
         keepsStateBefore ? "in " + kept : "dropped");
     return RetryableSnapshotException.retry(
-        runtime,
         RETRY_TIMEOUT,
         "the volume is rolled back, but don't mount it before all its servers answer",
         () -> {
@@ -577,7 +569,6 @@ public final class Snapshots implements AutoCloseable {
    */
   public ChangedRanges changes(@Nullable SnapshotName since, SnapshotName to, long offset) {
     return RetryableSnapshotException.retry(
-        runtime,
         RETRY_TIMEOUT,
         "the changes can't be listed",
         () -> {
@@ -605,7 +596,6 @@ public final class Snapshots implements AutoCloseable {
    */
   public ChangedRanges changes(VolumeId id, @Nullable Long since, long to, long offset) {
     return RetryableSnapshotException.retry(
-        runtime,
         RETRY_TIMEOUT,
         "the snapshot's data can't be listed",
         () -> {
@@ -632,7 +622,6 @@ public final class Snapshots implements AutoCloseable {
   /** As {@link #changes}, up to a volume as it is now. Writes in flight may be missed. */
   public ChangedRanges changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
     return RetryableSnapshotException.retry(
-        runtime,
         RETRY_TIMEOUT,
         "the changes can't be listed",
         () -> {
@@ -657,10 +646,7 @@ public final class Snapshots implements AutoCloseable {
    */
   public Map<Long, ViewUsage> usage(Volume volume) {
     return RetryableSnapshotException.retry(
-        runtime,
-        SIZE_QUERY_TIMEOUT,
-        "sizes aren't known",
-        () -> indexQueries.usage(lineage(volume)));
+        SIZE_QUERY_TIMEOUT, "sizes aren't known", () -> indexQueries.usage(lineage(volume)));
   }
 
   private Volume volume(SnapshotName name) {

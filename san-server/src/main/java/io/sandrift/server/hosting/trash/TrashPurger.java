@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.cache.CatalogCache;
@@ -58,9 +57,8 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
       CatalogCache catalogCache,
       Supplier<List<DiskFill>> disks,
       BooleanSupplier isFirst,
-      InstantSource clock,
-      ServerRuntime runtime) {
-    this.thread = runtime.worker("trash");
+      InstantSource clock) {
+    this.thread = new Worker("trash");
     this.rounds = thread.whileNeeded(PAUSE, this::runOnce);
     this.trash = trash;
     this.space = space;

@@ -3,7 +3,6 @@ package io.sandrift.server.mirroring.site;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.CheckedClock;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -57,8 +56,7 @@ public record Site(
     Trash trash,
     UnaryOperator<VolumeSpec> admission,
     Supplier<ClusterSpace> space,
-    CheckedClock clock,
-    ServerRuntime runtime) {
+    CheckedClock clock) {
 
   public Instant now() {
     return clock.instant().truncatedTo(ChronoUnit.MILLIS);

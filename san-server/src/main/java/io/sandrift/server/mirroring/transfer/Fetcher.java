@@ -1,6 +1,5 @@
 package io.sandrift.server.mirroring.transfer;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.mirroring.link.LinkCall;
@@ -39,7 +38,6 @@ public final class Fetcher implements AutoCloseable {
 
   private final Pairs pairs;
   private final ToIntFunction<String> fetchingServers;
-  private final ServerRuntime runtime;
   private final Worker threads;
   private final LongAdder copiedBytes = new LongAdder();
 
@@ -49,11 +47,10 @@ public final class Fetcher implements AutoCloseable {
   /**
    * @param fetchingServers how many servers share a pair's rate limit now
    */
-  public Fetcher(Pairs pairs, ToIntFunction<String> fetchingServers, ServerRuntime runtime) {
+  public Fetcher(Pairs pairs, ToIntFunction<String> fetchingServers) {
     this.pairs = pairs;
     this.fetchingServers = fetchingServers;
-    this.runtime = runtime;
-    this.threads = runtime.worker("mirror-fetch", THREADS);
+    this.threads = new Worker("mirror-fetch", THREADS);
   }
 
   LinkClient link(Mirror mirror) {
@@ -82,7 +79,7 @@ public final class Fetcher implements AutoCloseable {
   /** Waits until the pair's rate limit allows another request. */
   void awaitRate(Mirror mirror) {
     while (rate(mirror) > 0 && !threads.isClosed()) {
-      long now = runtime.nanoTime();
+      long now = System.nanoTime();
       long wait = paidAtNanos.getOrDefault(mirror.pair(), now) - now;
       if (wait <= 0) {
         return;
@@ -144,7 +141,7 @@ public final class Fetcher implements AutoCloseable {
   private void charge(Mirror mirror, long bytes) {
     long rate = rate(mirror);
     if (rate > 0) {
-      long now = runtime.nanoTime();
+      long now = System.nanoTime();
       long cost =
           (long) (bytes * 1e9 * Math.max(1, fetchingServers.applyAsInt(mirror.pair())) / rate);
       paidAtNanos.compute(

@@ -48,8 +48,8 @@ public final class PointSource implements AutoCloseable {
     this.site = site;
     this.records = records;
     this.volumes = new SourceVolumes(site, records);
-    this.readers = new SnapshotReaders(site.runtime());
-    this.cleaner = site.runtime().worker("mirror-readers");
+    this.readers = new SnapshotReaders();
+    this.cleaner = new Worker("mirror-readers");
     this.idleChecks = cleaner.whileNeeded(IDLE_CHECK_PAUSE, this::closeIdleReaders);
   }
 

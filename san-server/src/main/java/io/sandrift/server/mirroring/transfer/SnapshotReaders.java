@@ -1,6 +1,5 @@
 package io.sandrift.server.mirroring.transfer;
 
-import io.sandrift.load.task.ServerRuntime;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,11 +25,6 @@ final class SnapshotReaders implements AutoCloseable {
   }
 
   private final Map<Object, Reader> readers = new ConcurrentHashMap<>();
-  private final ServerRuntime runtime;
-
-  SnapshotReaders(ServerRuntime runtime) {
-    this.runtime = runtime;
-  }
 
   /**
    * Uses the snapshot that has this key. After a failure, the next call logs in anew.
@@ -54,7 +48,7 @@ final class SnapshotReaders implements AutoCloseable {
     } finally {
       synchronized (reader) {
         reader.users--;
-        reader.usedAtNanos = runtime.nanoTime();
+        reader.usedAtNanos = System.nanoTime();
         if (hasFailed || reader.isRetired) {
           retire(key, reader);
         }
@@ -87,7 +81,7 @@ final class SnapshotReaders implements AutoCloseable {
   void closeIdle() {
     closeIf(
         reader ->
-            reader.users == 0 && runtime.nanoTime() - reader.usedAtNanos > IDLE_TIMEOUT.toNanos());
+            reader.users == 0 && System.nanoTime() - reader.usedAtNanos > IDLE_TIMEOUT.toNanos());
   }
 
   boolean isEmpty() {

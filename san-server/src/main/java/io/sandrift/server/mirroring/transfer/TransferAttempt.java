@@ -59,7 +59,7 @@ final class TransferAttempt {
     this.sizes = transfer.parts().stream().map(Transfer.Part::sizeBytes).toList();
     this.isWriter = records.whileTrue(mirror, this::isWriterOf);
     this.position = transfer.position();
-    this.savedAtNanos = site.runtime().nanoTime();
+    this.savedAtNanos = System.nanoTime();
   }
 
   boolean isWriterOf(Mirror record) {
@@ -176,7 +176,7 @@ final class TransferAttempt {
   }
 
   private boolean isCheckpointDue() {
-    return site.runtime().nanoTime() - savedAtNanos > CHECKPOINT_INTERVAL.toNanos();
+    return System.nanoTime() - savedAtNanos > CHECKPOINT_INTERVAL.toNanos();
   }
 
   private void save() {
@@ -192,7 +192,7 @@ final class TransferAttempt {
                 draft.health = now.health().succeeded();
               });
         });
-    savedAtNanos = site.runtime().nanoTime();
+    savedAtNanos = System.nanoTime();
   }
 
   private void requireSpace(Volume volume) {

@@ -108,7 +108,7 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
             .orElseThrow(() -> MirrorException.superseded(mirror.name()));
     SnapshotName name = new SnapshotName(volume.name(), point.name());
     Messages.Source source = new Messages.Source(mirror.id(), point.name(), key);
-    long deadline = site.runtime().nanoTime() + RUN_TIME.toNanos();
+    long deadline = System.nanoTime() + RUN_TIME.toNanos();
     int index = findings.position.volume();
     boolean isComplete;
     try (RangeDisk disk =
@@ -125,7 +125,7 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
                       findings.position.advanced(
                           index, batch.end(), batch.shownEnd(), batch.bytes(), sizes);
                 });
-            return site.runtime().nanoTime() - deadline < 0;
+            return System.nanoTime() - deadline < 0;
           };
       // A standby is never smaller than its source, whose list ends where its snapshot does.
       long size = snapshot.sizeBytes();

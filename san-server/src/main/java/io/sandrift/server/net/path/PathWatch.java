@@ -8,7 +8,6 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.io.IOException;
@@ -137,9 +136,8 @@ public final class PathWatch implements AutoCloseable {
   private volatile PathView view = PathView.NONE;
   private volatile int narrowed;
 
-  public PathWatch(
-      ServerId self, CuratorFramework zookeeper, boolean mayPing, ServerRuntime runtime) {
-    this.thread = runtime.deferrableWorker("paths");
+  public PathWatch(ServerId self, CuratorFramework zookeeper, boolean mayPing) {
+    this.thread = Worker.deferrable("paths");
     this.mayPing = mayPing;
     this.self = self;
     this.table =

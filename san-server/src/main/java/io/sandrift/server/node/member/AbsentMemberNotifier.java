@@ -2,7 +2,6 @@ package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,8 +27,8 @@ final class AbsentMemberNotifier implements AutoCloseable {
   private final Set<String> beingCalled = ConcurrentHashMap.newKeySet();
   private final Worker threads;
 
-  AbsentMemberNotifier(SSLContext tls, ServerRuntime runtime) {
-    this.threads = runtime.worker("absent", 8);
+  AbsentMemberNotifier(SSLContext tls) {
+    this.threads = new Worker("absent", 8);
     this.tls = tls;
   }
 

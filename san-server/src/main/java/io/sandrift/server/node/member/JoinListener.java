@@ -1,7 +1,6 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import java.io.Closeable;
 import java.io.IOException;
@@ -45,10 +44,9 @@ final class JoinListener implements AutoCloseable {
       String address,
       SSLContext tls,
       Function<JoinMessages.Request, JoinMessages.Answer> admission,
-      Consumer<QuorumConfiguration> fromLeader,
-      ServerRuntime runtime)
+      Consumer<QuorumConfiguration> fromLeader)
       throws IOException {
-    this.threads = runtime.worker("join", MAX_CONNECTIONS + 2);
+    this.threads = new Worker("join", MAX_CONNECTIONS + 2);
     this.tls = tls;
     this.admission = admission;
     this.fromLeader = fromLeader;

@@ -10,7 +10,6 @@ import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.VoterPlan;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.recovery.CatalogWitness;
@@ -42,7 +41,6 @@ final class MemberMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(MemberMaintenance.class);
   private static final Duration TOUCH_PAUSE = Duration.ofSeconds(5);
 
-  private final ServerRuntime runtime;
   private final ClusterDirectory directory;
   private final ClusterEndpointsSync site;
   private final MachineKeys keys;
@@ -69,10 +67,8 @@ final class MemberMaintenance {
       MachineKeys keys,
       CuratorFramework zookeeper,
       AbsentMemberNotifier absent,
-      Duration replaceAfter,
-      ServerRuntime runtime) {
-    this.runtime = runtime;
-    this.touchedNanos = runtime.nanoTime();
+      Duration replaceAfter) {
+    this.touchedNanos = System.nanoTime();
     this.directory = directory;
     this.site = site;
     this.keys = keys;
@@ -124,7 +120,7 @@ final class MemberMaintenance {
   }
 
   private void reconfigure(EnsembleState ensemble) {
-    long now = runtime.nanoTime();
+    long now = System.nanoTime();
     Set<Integer> away = new HashSet<>(ensemble.voters());
     away.removeAll(ensemble.running().keySet());
     awaySinceNanos.keySet().retainAll(away);
@@ -160,10 +156,10 @@ final class MemberMaintenance {
   private void save(List<QuorumMember> seats) throws IOException {
     if (!seats.isEmpty() && !seats.equals(directory.seats())) {
       directory.saveMembers(seats);
-    } else if (runtime.nanoTime() - touchedNanos > TOUCH_PAUSE.toNanos()) {
+    } else if (System.nanoTime() - touchedNanos > TOUCH_PAUSE.toNanos()) {
       // This tells a server that has turned to another member that it can come back.
       Files.setLastModifiedTime(directory.membersFile(), FileTime.from(Instant.now()));
-      touchedNanos = runtime.nanoTime();
+      touchedNanos = System.nanoTime();
     }
   }
 }

@@ -3,7 +3,6 @@ package io.sandrift.server.node.member;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterException;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
@@ -44,7 +43,6 @@ public final class MemberProcess {
   private static final Duration SESSION = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private final ServerRuntime runtime;
   private final ClusterDirectory directory;
   private final MachineState state;
   private final MachineProfile profile;
@@ -67,14 +65,13 @@ public final class MemberProcess {
       MachineState state,
       MachineProfile profile,
       Duration replaceAfter) {
-    this.runtime = new ServerRuntime();
     this.directory = directory;
     this.state = state;
     this.profile = profile;
     this.replaceAfter = replaceAfter;
     this.keys = new MachineKeys(directory, InstantSource.system());
-    this.catchUps = new CatchUps(runtime::nanoTime);
-    this.guard = new RestoreGuard(directory, state.machine(), runtime);
+    this.catchUps = new CatchUps(System::nanoTime);
+    this.guard = new RestoreGuard(directory, state.machine());
   }
 
   /**
@@ -134,15 +131,14 @@ public final class MemberProcess {
                 state.machine().address(),
                 tls,
                 new JoinRequestHandler(client, state, keys, InstantSource.system())::answer,
-                this::onLeaderConfiguration,
-                runtime);
-        AbsentMemberNotifier absent = new AbsentMemberNotifier(tls, runtime);
-        Worker renewals = runtime.worker("certificate");
-        Worker transfers = runtime.worker("catch-up");
-        Worker thread = runtime.worker("member")) {
+                this::onLeaderConfiguration);
+        AbsentMemberNotifier absent = new AbsentMemberNotifier(tls);
+        Worker renewals = new Worker("certificate");
+        Worker transfers = new Worker("catch-up");
+        Worker thread = new Worker("member")) {
       ClusterEndpointsSync site = new ClusterEndpointsSync(directory, state, profile, keys, client);
       MemberMaintenance rounds =
-          new MemberMaintenance(directory, site, keys, client, absent, replaceAfter, runtime);
+          new MemberMaintenance(directory, site, keys, client, absent, replaceAfter);
       joins.start();
       guard.listen(joins::hasConnections);
       guard.dropOutdatedData();

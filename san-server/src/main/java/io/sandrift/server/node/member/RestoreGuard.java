@@ -1,7 +1,6 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,14 +30,12 @@ final class RestoreGuard {
   private static final Duration LONGEST_CALL = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  private final ServerRuntime runtime;
   private final ClusterDirectory directory;
   private final Machine self;
 
   private volatile @Nullable QuorumConfiguration newer;
 
-  RestoreGuard(ClusterDirectory directory, Machine self, ServerRuntime runtime) {
-    this.runtime = runtime;
+  RestoreGuard(ClusterDirectory directory, Machine self) {
     this.directory = directory;
     this.self = self;
   }
@@ -53,9 +50,9 @@ final class RestoreGuard {
     if (own.version() == 0 || !own.hasOnlyVoter(self)) {
       return;
     }
-    long start = runtime.nanoTime();
+    long start = System.nanoTime();
     while (!isOutdated()
-        && runtime.nanoTime() - start
+        && System.nanoTime() - start
             < (isCalled.getAsBoolean() ? LONGEST_CALL : LISTEN_FOR).toNanos()) {
       LockSupport.parkNanos(PAUSE.toNanos());
     }

@@ -1,7 +1,6 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,9 +42,8 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
   /** Guarded by this. */
   private boolean isClosed;
 
-  private EmbeddedZooKeeper(
-      Path directory, int port, ZooKeeperServerEmbedded server, ServerRuntime runtime) {
-    this.thread = runtime.worker("zookeeper-inside");
+  private EmbeddedZooKeeper(Path directory, int port, ZooKeeperServerEmbedded server) {
+    this.thread = new Worker("zookeeper-inside");
     this.directory = directory;
     this.port = port;
     this.server = server;
@@ -58,8 +56,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
    * @param port 0 for any free one
    * @throws SetupException if the port is taken, or its data can't be read
    */
-  public static EmbeddedZooKeeper start(Path directory, int port, ServerRuntime runtime)
-      throws SetupException {
+  public static EmbeddedZooKeeper start(Path directory, int port) throws SetupException {
     if (Files.isRegularFile(directory)) {
       throw new SetupException(
           "data directory "
@@ -67,7 +64,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
               + " belongs to a cluster, and its server can't run alone; set cluster.dir to this machine's, and check that this user can read it. If that is lost, use 'sandrift cluster join'");
     }
     ZooKeeperServerEmbedded server = run(directory, port);
-    EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server, runtime);
+    EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server);
     started.thread.every(CHECK_INTERVAL, started::restartIfStopped);
     return started;
   }

@@ -1,7 +1,6 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.ensemble.Ensemble;
-import io.sandrift.load.task.ServerRuntime;
 import java.nio.file.Path;
 
 /**
@@ -25,8 +24,7 @@ public final class LocalZooKeeper implements AutoCloseable {
    */
   public static LocalZooKeeper start(Path dataDir) throws SetupException {
     EmbeddedZooKeeper server =
-        EmbeddedZooKeeper.start(
-            dataDir.toAbsolutePath().resolve("zookeeper"), 0, new ServerRuntime());
+        EmbeddedZooKeeper.start(dataDir.toAbsolutePath().resolve("zookeeper"), 0);
     try {
       return new LocalZooKeeper(
           server,

@@ -1,7 +1,6 @@
 package io.sandrift.server.replication.disks;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -76,12 +75,8 @@ public final class DiskClasses implements AutoCloseable {
   private volatile LongSupplier arrivingBytes = () -> 0;
 
   public DiskClasses(
-      ServerId self,
-      Supplier<Collection<ServerId>> members,
-      Disks disks,
-      PeerCalls peers,
-      ServerRuntime runtime) {
-    this.thread = runtime.deferrableWorker("disk-classes");
+      ServerId self, Supplier<Collection<ServerId>> members, Disks disks, PeerCalls peers) {
+    this.thread = Worker.deferrable("disk-classes");
     this.self = self;
     this.members = members;
     this.disks = disks;

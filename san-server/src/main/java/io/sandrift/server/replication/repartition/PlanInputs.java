@@ -77,7 +77,7 @@ final class PlanInputs implements AutoCloseable {
    * @param interval between two samples of the traffic of this server's partitions
    */
   PlanInputs(Repartitioner.Local local, Repartitioner.Servers servers, Duration interval) {
-    this.thread = local.runtime().deferrableWorker("repartition-survey");
+    this.thread = Worker.deferrable("repartition-survey");
     this.self = local.self();
     this.volumes = local.volumes();
     this.room = local.room();

@@ -4,7 +4,6 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
@@ -110,8 +109,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   private final Worker automatic = new Worker("auto-rebalance");
 
   /** This server, and the data that it holds. */
-  public record Local(
-      ServerId self, HostedLineages volumes, StoreCapacity room, ServerRuntime runtime) {}
+  public record Local(ServerId self, HostedLineages volumes, StoreCapacity room) {}
 
   /**
    * What is known about all servers, and how to call them.

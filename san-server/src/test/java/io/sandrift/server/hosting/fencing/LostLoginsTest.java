@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.block.MemoryPeers;
@@ -279,8 +278,7 @@ class LostLoginsTest {
   }
 
   private Revocations revocations(ServerId leader) {
-    return new Revocations(
-        zookeeper, here, lost, copies, id -> Set.of(leader), Duration.ZERO, new ServerRuntime());
+    return new Revocations(zookeeper, here, lost, copies, id -> Set.of(leader), Duration.ZERO);
   }
 
   private static Volume anotherVolume() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -45,8 +44,7 @@ class FoldSchedulerTest {
               if (attempts.incrementAndGet() == 1) {
                 throw new LineageException(LineageException.Reason.BUSY, "a snapshot is taken");
               }
-            },
-            new ServerRuntime());
+            });
 
     scheduler.changed(DB.id());
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.volume.cache.CatalogCache;
@@ -190,7 +189,7 @@ class HoldsTest {
 
   private void sweep() {
     try (SnapshotSweeper sweeper =
-        new SnapshotSweeper(holds, catalogCache, SERVERS.get(0), List::of, new ServerRuntime())) {
+        new SnapshotSweeper(holds, catalogCache, SERVERS.get(0), List::of)) {
       sweeper.sweep();
     }
   }

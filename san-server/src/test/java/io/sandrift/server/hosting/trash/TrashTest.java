@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
@@ -206,8 +205,7 @@ class TrashTest {
   }
 
   private TrashPurger purger(DiskFill... disks) {
-    return new TrashPurger(
-        trash, space, catalogCache, () -> List.of(disks), () -> true, CLOCK, new ServerRuntime());
+    return new TrashPurger(trash, space, catalogCache, () -> List.of(disks), () -> true, CLOCK);
   }
 
   private static DiskFill refusing(Volume... stored) {

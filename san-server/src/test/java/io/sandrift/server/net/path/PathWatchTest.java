@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +18,7 @@ class PathWatchTest {
   @Test
   void theNameOfAServerIsLookedUp() {
     NamedPeer around = new NamedPeer();
-    try (PathWatch watch =
-        new PathWatch(new ServerId("a"), ENSEMBLE.client(), true, new ServerRuntime())) {
+    try (PathWatch watch = new PathWatch(new ServerId("a"), ENSEMBLE.client(), true)) {
       watch.start(around, () -> {}).wake();
 
       await()

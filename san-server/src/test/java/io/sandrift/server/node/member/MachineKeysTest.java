@@ -9,7 +9,6 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.ensemble.roster.Roster;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
@@ -208,8 +207,7 @@ class MachineKeysTest {
   @Test
   void theLeaderTellsAnAbsentMemberItsList() throws Exception {
     try (JoinListener listener = listen();
-        AbsentMemberNotifier absent =
-            new AbsentMemberNotifier(tlsOf(directory), new ServerRuntime())) {
+        AbsentMemberNotifier absent = new AbsentMemberNotifier(tlsOf(directory))) {
       absent.notifyAbsent(
           new EnsembleState(Roster.of(STATE.machine()), LIST.seats(), LIST.version(), Map.of()));
 
@@ -292,8 +290,7 @@ class MachineKeysTest {
                           return new JoinMessages.Answer(
                               JoinMessages.Outcome.CONFLICT, "heard", null, now.toEpochMilli());
                         },
-                        told::add,
-                        new ServerRuntime()),
+                        told::add),
                 Objects::nonNull);
     listener.start();
     return listener;

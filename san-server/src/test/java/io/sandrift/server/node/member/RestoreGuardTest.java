@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.QuorumMember;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,11 +29,7 @@ class RestoreGuardTest {
   @BeforeEach
   void makeGuard(@TempDir Path path) {
     directory = new ClusterDirectory(path);
-    guard =
-        new RestoreGuard(
-            directory,
-            new Machine(1, "a", "192.0.2.11", "", false, "", false),
-            new ServerRuntime());
+    guard = new RestoreGuard(directory, new Machine(1, "a", "192.0.2.11", "", false, "", false));
   }
 
   @Test

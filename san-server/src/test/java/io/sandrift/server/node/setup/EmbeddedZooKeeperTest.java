@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.FullDisk;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,11 +27,11 @@ class EmbeddedZooKeeperTest {
 
   @Test
   void znodesSurviveARestart() throws Exception {
-    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0, new ServerRuntime());
+    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0);
         CuratorFramework client = client(zookeeper)) {
       client.create().forPath("/kept", new byte[] {7});
     }
-    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0, new ServerRuntime());
+    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0);
         CuratorFramework client = client(zookeeper)) {
       assertThat(client.getData().forPath("/kept")).containsExactly(7);
     }
@@ -42,7 +41,7 @@ class EmbeddedZooKeeperTest {
   @Tag("long")
   void zooKeeperRestartsAfterItsDiskWasFull() throws Exception {
     assumeTrue(Files.exists(Path.of("/dev/full")));
-    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0, new ServerRuntime());
+    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0);
         CuratorFramework client = client(zookeeper)) {
       client.create().forPath("/before");
       assertThat(FullDisk.fillUpUnder(directory, "log.")).isPositive();
@@ -58,7 +57,7 @@ class EmbeddedZooKeeperTest {
   void aTakenPortIsNamed() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       int port = taken.getLocalPort();
-      assertThatThrownBy(() -> EmbeddedZooKeeper.start(directory, port, new ServerRuntime()))
+      assertThatThrownBy(() -> EmbeddedZooKeeper.start(directory, port))
           .isInstanceOf(SetupException.class)
           .hasMessageContaining("127.0.0.1:" + port)
           .hasMessageContaining("zookeeper.embedded-port");
@@ -67,7 +66,7 @@ class EmbeddedZooKeeperTest {
 
   @Test
   void zooKeeperFilesArePrivate() throws Exception {
-    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0, new ServerRuntime())) {
+    try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0)) {
       assertThat(zookeeper.connectString()).isNotEmpty();
       assertThat(Files.getPosixFilePermissions(directory))
           .isEqualTo(PosixFilePermissions.fromString("rwx------"));
@@ -76,7 +75,7 @@ class EmbeddedZooKeeperTest {
 
   @Test
   void closingItTwiceIsAllowed() throws Exception {
-    EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0, new ServerRuntime());
+    EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0);
     zookeeper.close();
     zookeeper.close();
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
@@ -65,7 +64,7 @@ class MachineSettingsTest {
   void theEmbeddedZooKeeperDoesNotStartOnAClustersData() throws Exception {
     Path marker = Files.writeString(directory.resolve("zookeeper"), "moved");
 
-    assertThatThrownBy(() -> EmbeddedZooKeeper.start(marker, 0, new ServerRuntime()))
+    assertThatThrownBy(() -> EmbeddedZooKeeper.start(marker, 0))
         .hasMessageContaining("belongs to a cluster");
   }
 }

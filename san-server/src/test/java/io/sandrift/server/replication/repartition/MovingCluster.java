@@ -7,7 +7,6 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
@@ -162,7 +161,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
       catalogCache.start();
       repartitioner =
           new Repartitioner(
-              new Repartitioner.Local(id, this, this, new ServerRuntime()),
+              new Repartitioner.Local(id, this, this),
               catalog,
               maps,
               new PlanRecords(zookeeper, InstantSource.system()),

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
@@ -160,7 +159,7 @@ class PlanInputsTest {
           }
         };
     return new PlanInputs(
-        new Repartitioner.Local(self, volumes, room, new ServerRuntime()),
+        new Repartitioner.Local(self, volumes, room),
         new Repartitioner.Servers(
             new Wire(self),
             () -> List.of(member(A, 1), member(B, 2), member(SILENT, 1)),
