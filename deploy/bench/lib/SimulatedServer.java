@@ -99,9 +99,9 @@ final class SimulatedServer {
     maps = new PartitionMaps(zookeeper);
     changes = new PartitionStateWriter(zookeeper, loop);
     lineages = new Lineages(zookeeper, Clock.systemUTC());
-    epochs = new NexusEpochZnodes(zookeeper, id.value());
+    epochs = new NexusEpochZnodes(zookeeper, id.value(), lineage -> List.of());
     lost = new LostLogins(id, zookeeper, new LivingPeers(), () -> false);
-    abandoned = new AbandonedLogins(zookeeper, new LivingPeers(), lost);
+    abandoned = new AbandonedLogins(zookeeper, new LivingPeers(), lost, () -> Instant.EPOCH);
     membership = new Membership(zookeeper);
     monitor =
         new LoadMonitor(

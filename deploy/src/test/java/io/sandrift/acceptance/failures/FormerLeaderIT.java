@@ -69,7 +69,7 @@ class FormerLeaderIT {
     QuorumPeer follower = start(2, toLeader.port(), 1);
     awaitServing(follower);
     awaitServing(start(1, toLeader.port(), 1));
-    NexusEpochZnodes primary = new NexusEpochZnodes(clientOf(leader), "a");
+    NexusEpochZnodes primary = new NexusEpochZnodes(clientOf(leader), "a", id -> List.of());
     LineageSpec volume = volume();
     long epoch = primary.take(volume, NEXUS).get(TIMEOUT.toSeconds(), SECONDS);
 

@@ -57,7 +57,7 @@ public final class DiskService implements AutoCloseable {
   private final DiskCounters counters;
   private final DiskAdmissionCheck arrivals;
   private final OnlineVolumes volumes;
-  private final Runnable beforeFirstDisk;
+  private final Supplier<BalanceMode> mode;
   private final NewDisks newDisks;
   private final DiskWatcher watcher;
   private final DiskUpkeep upkeep;
@@ -74,12 +74,8 @@ public final class DiskService implements AutoCloseable {
 
   private volatile BooleanSupplier isInMaintenance = () -> false;
 
-  /** Until the mode is known, partitions move only off full disks. */
-  private volatile Supplier<BalanceMode> mode = () -> BalanceMode.FULL;
-
   /**
-   * @param beforeFirstDisk locks out the older versions that would treat the data directory as the
-   *     only disk
+   * @param mode the planner's mode; doesn't block
    */
   public DiskService(
       DiskSetup setup,
@@ -89,7 +85,7 @@ public final class DiskService implements AutoCloseable {
       DiskAdmissionCheck arrivals,
       Hosting hosting,
       OnlineVolumes volumes,
-      Runnable beforeFirstDisk) {
+      Supplier<BalanceMode> mode) {
     this.driveChecks = Worker.deferrable("disk-drives");
     this.setup = setup;
     this.disks = disks;
@@ -97,7 +93,7 @@ public final class DiskService implements AutoCloseable {
     this.counters = counters;
     this.arrivals = arrivals;
     this.volumes = volumes;
-    this.beforeFirstDisk = beforeFirstDisk;
+    this.mode = mode;
     this.newDisks = new NewDisks(setup);
     this.watcher = new DiskWatcher(setup, disks, registry, counters, arrivals::prepare);
     this.upkeep = new DiskUpkeep(setup, disks, registry, arrivals, hosting, volumes, watcher, this);
@@ -118,7 +114,7 @@ public final class DiskService implements AutoCloseable {
     disks.onUnplaced(upkeep::placeSoon);
     disks.countTrashWith(disk -> volumes.trash().bytesOn(disk.store()::allocatedBytes));
     if (disks.hasAdded()) {
-      beforeFirstDisk.run();
+      setup.beforeFirstDisk().run();
       watcher.searchNow(OPEN_TIMEOUT);
     }
   }
@@ -149,7 +145,7 @@ public final class DiskService implements AutoCloseable {
   }
 
   private void startMoves(Function<VolumeId, List<PartitionHealth>> queryCopies) {
-    upkeep.start(queryCopies, this::isInMaintenance, () -> mode.get());
+    upkeep.start(queryCopies, this::isInMaintenance, mode);
   }
 
   /** Closes the added disks, after all that writes them has stopped. */
@@ -202,7 +198,7 @@ public final class DiskService implements AutoCloseable {
     try {
       for (Path mount : wanted) {
         DiskLabel label = newDisks.label(mount);
-        beforeFirstDisk.run();
+        setup.beforeFirstDisk().run();
         counters.begin(registry.list().nextNumber());
         registry.change(
             list ->
@@ -370,11 +366,6 @@ public final class DiskService implements AutoCloseable {
   /** Never empty. Doesn't block. */
   public String classOf(int disk) {
     return disks.classOf(disk);
-  }
-
-  /** Tells the planner's mode, which must not block. */
-  public void followMode(Supplier<BalanceMode> mode) {
-    this.mode = mode;
   }
 
   /** Adds what the planner knows to the disks' statuses. Neither may block. */

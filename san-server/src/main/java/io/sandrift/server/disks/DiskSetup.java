@@ -14,6 +14,8 @@ import java.util.function.BooleanSupplier;
  * @param root absolute; disks are mounted directly below it
  * @param rebuildAfter how long a disk that doesn't work is waited for
  * @param encrypts whether the cluster has a key for disks; reads a file
+ * @param beforeFirstDisk locks out the older versions that would treat the data directory as the
+ *     only disk
  */
 public record DiskSetup(
     UUID cluster,
@@ -24,4 +26,5 @@ public record DiskSetup(
     Path root,
     StoreOptions options,
     Duration rebuildAfter,
-    BooleanSupplier encrypts) {}
+    BooleanSupplier encrypts,
+    Runnable beforeFirstDisk) {}

@@ -15,7 +15,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,11 +111,6 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
               follower.runSequentially(
                   opener.withLogins(lineages.ids()).iterator(), lineages::forgetEarlierLogins));
     }
-  }
-
-  /** Sets the clock by which the records of lost logins expire. None expires before this call. */
-  public void expireBy(InstantSource sureTime) {
-    opener.expireBy(sureTime);
   }
 
   /** Whether there are so few volumes that none is closed. */

@@ -24,7 +24,6 @@ import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -54,13 +53,20 @@ public final class VolumeOpener {
    */
   public record Network(PeerServer peers, PeerLinks links, EventLoop loop, Duration timeout) {}
 
+  /**
+   * Where the logins to volumes are recorded.
+   *
+   * @param earliest the clock by which the records of lost logins expire; it must never be ahead
+   */
+  public record Logins(NexusEpochZnodes epochs, InstantSource earliest) {}
+
   private final ServerId self;
   private final Disks disks;
   private final CuratorFramework zookeeper;
   private final PartitionMaps maps;
   private final Lineages lineages;
   private final NexusEpochZnodes epochs;
-  private volatile InstantSource earliest = () -> Instant.EPOCH;
+  private final InstantSource earliest;
   private final PeerServer peers;
   private final PeerLinks links;
   private final Replication replication;
@@ -83,6 +89,7 @@ public final class VolumeOpener {
       Disks disks,
       CuratorFramework zookeeper,
       Network network,
+      Logins logins,
       Replication replication,
       VolumePlacer placer,
       Consumer<Lineage> guard) {
@@ -92,7 +99,8 @@ public final class VolumeOpener {
     this.zookeeper = zookeeper;
     this.maps = new PartitionMaps(zookeeper);
     this.lineages = new Lineages(zookeeper, InstantSource.system());
-    this.epochs = new NexusEpochZnodes(zookeeper, self.value());
+    this.epochs = logins.epochs();
+    this.earliest = logins.earliest();
     this.peers = network.peers();
     this.links = network.links();
     this.replication = replication;
@@ -176,15 +184,6 @@ public final class VolumeOpener {
   /** See {@link NexusEpochZnodes#forgetEarlier}; only while the lineage has no logins here. */
   void forgetEarlierLogins(VolumeId id) {
     epochs.forgetEarlier(id, earliest.instant());
-  }
-
-  /** See {@link NexusEpochZnodes#findVolumesBy}. */
-  public void findVolumesBy(Function<VolumeId, List<Volume>> ofLineage) {
-    epochs.findVolumesBy(ofLineage);
-  }
-
-  void expireBy(InstantSource sureTime) {
-    earliest = sureTime;
   }
 
   /** Opens a volume or a snapshot. Blocks on ZooKeeper. */

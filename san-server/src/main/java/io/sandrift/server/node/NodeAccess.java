@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.admin.cluster.ZooKeeperUsers;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.User;
@@ -40,7 +41,11 @@ record NodeAccess(
     Qos qos) {
 
   static NodeAccess open(
-      NodeSettings settings, StorageStage storage, ClusterStage cluster, CloseableStack parts)
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      CheckedClock clock,
+      CloseableStack parts)
       throws SetupException {
     CatalogCache catalogCache = storage.catalogCache();
     TargetPortals portals = cluster.portals();
@@ -52,7 +57,7 @@ record NodeAccess(
             cluster.peers().calls(),
             storage.store().health()::hasHungForLong);
     AbandonedLogins abandoned =
-        new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost);
+        new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost, clock::earliest);
     AccessLists access =
         parts.add(
             new AccessLists(

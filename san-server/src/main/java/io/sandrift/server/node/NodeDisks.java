@@ -22,6 +22,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.space.ClusterSpace;
@@ -33,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Creates and holds the components that manage this server's disks. The constructor sets up the
@@ -70,7 +72,8 @@ final class NodeDisks {
             Path.of(settings.get(ServerSettings.STORE_DISKS)).toAbsolutePath().normalize(),
             StorageStage.storeOptions(settings),
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER),
-            () -> DiskKeys.exist(machine));
+            () -> DiskKeys.exist(machine),
+            storage.directory()::noteAddedDisks);
     try {
       this.registry = parts.add(new DiskRegistry(storage.zookeeper(), storage.self(), saveCatalog));
     } catch (CatalogException e) {
@@ -95,7 +98,9 @@ final class NodeDisks {
    * Opens the added disks, and counts what the data directory has lost. Called before any volume is
    * opened.
    */
-  void start(Hosting hosting, OnlineVolumes online, CloseableStack parts) throws SetupException {
+  void start(
+      Hosting hosting, OnlineVolumes online, Supplier<BalanceMode> mode, CloseableStack parts)
+      throws SetupException {
     registry.start();
     classes.start(online.known());
     storage.reportLoss(registry::mayBeOnFirstDisk);
@@ -110,15 +115,7 @@ final class NodeDisks {
             online);
     service.complete(
         parts.add(
-            new DiskService(
-                setup,
-                open,
-                registry,
-                counters,
-                arrivals,
-                hosting,
-                online,
-                storage.directory()::noteAddedDisks)));
+            new DiskService(setup, open, registry, counters, arrivals, hosting, online, mode)));
     service().openDisks();
     addFirstDisks();
   }

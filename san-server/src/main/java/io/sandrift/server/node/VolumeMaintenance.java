@@ -9,18 +9,15 @@ import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.monitoring.clock.ClockComparison;
 import io.sandrift.server.monitoring.clock.ClockWatch;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.settings.NodeSettings;
-import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.schedule.Schedules;
-import java.time.Clock;
 
 /**
  * Creates and holds the services that maintain online volumes: the trash, snapshots and their
@@ -45,27 +42,17 @@ record VolumeMaintenance(
       NodeAccess access,
       NodeData data,
       Hosting hosting,
-      Clock clock,
+      ClockWatch clocks,
       CloseableStack parts) {
     NodeDisks disks = data.disks();
     OnlineVolumes online = data.online();
     CatalogGuard guard = data.guard();
     Replication replication = data.replication();
-    ClockComparison checked =
-        parts
-            .add(
-                new ClockWatch(
-                    storage.self(),
-                    cluster.membership(),
-                    new PeerRpc(cluster.peers().calls()),
-                    storage.directory().path().resolve("clock.json"),
-                    clock,
-                    settings.get(ServerSettings.VOLUME_TRASH)))
-            .start();
-    hosting.expireBy(checked::earliest);
-    access.abandoned().expireBy(checked::earliest);
+
+    clocks.start();
+    ClockComparison checked = clocks.comparison();
     Trash trash = NodeTrash.start(settings, storage, cluster, data, access, checked, parts);
-    Lineages lineages = new Lineages(storage.zookeeper(), clock);
+    Lineages lineages = new Lineages(storage.zookeeper(), checked);
     parts.add(lineages.damage()).start();
     Snapshots snapshots =
         parts.add(
@@ -90,7 +77,7 @@ record VolumeMaintenance(
         .measurements()
         .register(
             ServerMetrics.SCHEDULES_FAILING,
-            () -> schedules.failing(clock.instant(), storage.catalogCache()::volume).size());
+            () -> schedules.failing(checked.instant(), storage.catalogCache()::volume).size());
 
     CopyComparer comparer =
         parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog));

@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.hosting.DeletionSweep;
 import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.hosting.Hosting;
@@ -8,12 +9,15 @@ import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.TargetSearch;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumePlacer;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.idle.IdleVolumes;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.hosting.standby.StandbyVolumes;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.monitoring.clock.ClockWatch;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -62,10 +66,11 @@ record VolumeStage(
         new CachedCatalog(
             new ZooKeeperVolumeCatalog(storage.zookeeper(), clock, VolumeId::randomOfSecondKind),
             catalogCache);
-    NodeAccess access = NodeAccess.open(settings, storage, cluster, parts);
+    ClockWatch clocks = parts.add(clockWatch(settings, storage, cluster, clock));
+    NodeAccess access = NodeAccess.open(settings, storage, cluster, clocks.comparison(), parts);
     NodeData data = NodeData.open(settings, storage, cluster, catalog, access, clock, parts);
     VolumePlacer placer = placer(settings, storage, cluster, data);
-    VolumeOpener opener = opener(settings, storage, cluster, data, placer);
+    VolumeOpener opener = opener(settings, storage, cluster, data, placer, clocks.comparison());
     Hosting hosting =
         parts.add(
             new Hosting(
@@ -96,7 +101,7 @@ record VolumeStage(
     portals.targets().searchBy(new TargetSearch(access.lists(), hosting)::search);
     VolumeMaintenance upkeep =
         VolumeMaintenance.start(
-            settings, storage, cluster, catalog, access, data, hosting, clock, parts);
+            settings, storage, cluster, catalog, access, data, hosting, clocks, parts);
 
     access.qos().start();
     catalogCache.watch(access.qos());
@@ -136,6 +141,17 @@ record VolumeStage(
         upkeep.clock());
   }
 
+  private static ClockWatch clockWatch(
+      NodeSettings settings, StorageStage storage, ClusterStage cluster, Clock clock) {
+    return new ClockWatch(
+        storage.self(),
+        cluster.membership(),
+        new PeerRpc(cluster.peers().calls()),
+        storage.directory().path().resolve("clock.json"),
+        clock,
+        settings.get(ServerSettings.VOLUME_TRASH));
+  }
+
   private static VolumePlacer placer(
       NodeSettings settings, StorageStage storage, ClusterStage cluster, NodeData data) {
     NodeLoad load = data.load();
@@ -158,24 +174,26 @@ record VolumeStage(
       StorageStage storage,
       ClusterStage cluster,
       NodeData data,
-      VolumePlacer placer) {
+      VolumePlacer placer,
+      CheckedClock clock) {
     VolumeOpener.Network network =
         new VolumeOpener.Network(
             cluster.peers().server(),
             cluster.peers().links(),
             cluster.portals().server().eventLoops().next(),
             settings.get(ServerSettings.PEER_PATIENCE));
-    VolumeOpener opener =
-        new VolumeOpener(
-            storage.self(),
-            data.disks().open(),
-            storage.zookeeper(),
-            network,
-            data.replication(),
-            placer,
-            data.guard()::beforeOpening);
-    opener.findVolumesBy(storage.catalogCache()::volumesOf);
-    return opener;
+    NexusEpochZnodes epochs =
+        new NexusEpochZnodes(
+            storage.zookeeper(), storage.self().value(), storage.catalogCache()::volumesOf);
+    return new VolumeOpener(
+        storage.self(),
+        data.disks().open(),
+        storage.zookeeper(),
+        network,
+        new VolumeOpener.Logins(epochs, clock::earliest),
+        data.replication(),
+        placer,
+        data.guard()::beforeOpening);
   }
 
   private static void bringOnline(
@@ -193,8 +211,8 @@ record VolumeStage(
       access.imports().start();
       access.users().start();
       data.guard().start(clone -> lists.change(clone.id(), list -> list.opened(false)));
-      data.disks().start(hosting, data.online(), parts);
-      data.disks().service().followMode(data.balance()::mode);
+      data.disks().start(hosting, data.online(), data.balance()::mode, parts);
+
       // No volume is served before its access list is known.
       hosting.start(
           lists::reread,

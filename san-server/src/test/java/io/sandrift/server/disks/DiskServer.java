@@ -12,6 +12,7 @@ import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -98,14 +99,15 @@ final class DiskServer implements AutoCloseable {
                 root,
                 options,
                 REBUILD_AFTER,
-                () -> false),
+                () -> false,
+                () -> {}),
             disks,
             registry,
             counters,
             arrivals,
             hosting.hosting,
             hosting.online,
-            () -> {});
+            () -> BalanceMode.FULL);
     service.openDisks();
     hosting.start();
   }

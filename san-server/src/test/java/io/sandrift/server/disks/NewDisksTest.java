@@ -40,7 +40,8 @@ class NewDisksTest {
             root,
             StoreOptions.DEFAULT,
             Duration.ZERO,
-            () -> false));
+            () -> false,
+            () -> {}));
   }
 
   private boolean check(Path path) throws IOException {

@@ -8,6 +8,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -40,6 +41,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,10 +127,13 @@ public final class HostingServer implements AutoCloseable {
             disks,
             zookeeper,
             new VolumeOpener.Network(peers, links, io.next(), TIMEOUT),
+            new VolumeOpener.Logins(
+                new NexusEpochZnodes(zookeeper, id.value(), catalogCache::volumesOf),
+                () -> Instant.EPOCH),
             replication,
             new VolumePlacer(zookeeper, List::of, cluster::places, new TrustedCatalog()),
             lineage -> {});
-    opener.findVolumesBy(catalogCache::volumesOf);
+
     VolumeCatalog catalog =
         new CachedCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), catalogCache);
     online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false);

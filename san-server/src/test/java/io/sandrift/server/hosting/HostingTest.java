@@ -18,6 +18,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.Lanes;
@@ -60,6 +61,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -699,6 +701,9 @@ class HostingTest {
             disks,
             zookeeper,
             new VolumeOpener.Network(peers, links, loops.next(), Duration.ofMillis(200)),
+            new VolumeOpener.Logins(
+                new NexusEpochZnodes(zookeeper, SELF.value(), lineage -> List.of()),
+                () -> Instant.EPOCH),
             new Replication(
                 SELF,
                 disks,

@@ -218,7 +218,9 @@ class LineageReplicasTest {
   void aNewPrimaryShutsOutALoginThatWasReplacedWithoutItsKnowing() {
     place(A, B);
     NexusGate older = gate(B, "moved");
-    new NexusEpochZnodes(zookeeper, "elsewhere").take(LineageSpec.of(volume), "moved").join();
+    new NexusEpochZnodes(zookeeper, "elsewhere", id -> List.of())
+        .take(LineageSpec.of(volume), "moved")
+        .join();
 
     lead(B);
     write(0, BLOCK);
@@ -521,7 +523,9 @@ class LineageReplicasTest {
   /** A new login's gate at one server alone. */
   private NexusGate gate(ServerId server, String nexus) {
     long epoch =
-        new NexusEpochZnodes(zookeeper, "elsewhere").take(LineageSpec.of(volume), nexus).join();
+        new NexusEpochZnodes(zookeeper, "elsewhere", id -> List.of())
+            .take(LineageSpec.of(volume), nexus)
+            .join();
     CompletableFuture<NexusGate> gate = new CompletableFuture<>();
     servers.get(server).volume().gates().open(nexus, epoch, 0, null, gate::complete);
     return gate.join();

@@ -9,6 +9,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.Lanes;
@@ -35,6 +36,7 @@ import io.sandrift.volume.space.ClusterSpace;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,6 +152,9 @@ public final class StorageServer implements AutoCloseable {
             disks,
             zookeeper,
             new VolumeOpener.Network(peers, links, io.next(), Duration.ofSeconds(30)),
+            new VolumeOpener.Logins(
+                new NexusEpochZnodes(zookeeper, id.value(), lineage -> List.of()),
+                () -> Instant.EPOCH),
             replication,
             new VolumePlacer(
                 zookeeper,

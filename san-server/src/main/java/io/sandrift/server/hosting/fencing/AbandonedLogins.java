@@ -11,7 +11,6 @@ import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,17 +78,17 @@ public final class AbandonedLogins {
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final LostLogins lost;
-  private volatile InstantSource earliest = () -> Instant.EPOCH;
+  private final InstantSource earliest;
 
-  public AbandonedLogins(CuratorFramework zookeeper, PeerCalls peers, LostLogins lost) {
+  /**
+   * @param earliest the clock by which the records of lost logins expire; it must never be ahead
+   */
+  public AbandonedLogins(
+      CuratorFramework zookeeper, PeerCalls peers, LostLogins lost, InstantSource earliest) {
     this.zookeeper = zookeeper;
     this.peers = new PeerRpc(peers);
     this.lost = lost;
-  }
-
-  /** Sets the clock by which the records of lost logins expire. None expires before this call. */
-  public void expireBy(InstantSource sureTime) {
-    earliest = sureTime;
+    this.earliest = earliest;
   }
 
   /** Starts answering other servers' requests to fence the revoked logins of a lineage. */

@@ -60,7 +60,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   private final byte[] server;
   private final NexusReleases releases;
   private final CachedWrites cachedWrites;
-  private volatile Function<VolumeId, List<Volume>> volumesOf = lineage -> List.of();
+  private final Function<VolumeId, List<Volume>> volumesOf;
 
   /**
    * Whether the last login found its znode. In a login storm all do, or none; a wrong guess costs a
@@ -70,8 +70,11 @@ public final class NexusEpochZnodes implements NexusEpochs {
 
   /**
    * @param server this server's name, see {@link LoginRecord}
+   * @param volumesOf a lineage's volumes; without any, it counts as having cached writes
    */
-  public NexusEpochZnodes(CuratorFramework zookeeper, String server) {
+  public NexusEpochZnodes(
+      CuratorFramework zookeeper, String server, Function<VolumeId, List<Volume>> volumesOf) {
+    this.volumesOf = volumesOf;
     this.zookeeper = zookeeper;
     this.cachedWrites = CacheMarkZnodes.cachedWrites(zookeeper, new ServerId(server));
     this.releases = new NexusReleases(zookeeper);
@@ -96,11 +99,6 @@ public final class NexusEpochZnodes implements NexusEpochs {
   @Override
   public CompletableFuture<ValidLogins> logins(LineageSpec volume) {
     return LoginZnodes.read(zookeeper, NEXUSES + "/" + volume.id());
-  }
-
-  /** Until this is called, every lineage may have cached writes. */
-  public void findVolumesBy(Function<VolumeId, List<Volume>> ofLineage) {
-    volumesOf = ofLineage;
   }
 
   @Override

@@ -66,7 +66,12 @@ public final class ClockWatch implements AutoCloseable {
             self.value(), BootId.current(), clock, BootClock.SYSTEM::uptimeMillis, memory);
   }
 
-  public ClockComparison start() {
+  /** Until the first comparison after {@link #start}, it lets nothing expire. */
+  public ClockComparison comparison() {
+    return comparison;
+  }
+
+  public void start() {
     try {
       if (Files.exists(file)) {
         Saved last = Json.read(Files.readAllBytes(file), Saved.class);
@@ -82,7 +87,6 @@ public final class ClockWatch implements AutoCloseable {
     thread
         .whileNeeded(() -> comparison.isCompared() ? PAUSE : FIRST_PAUSE, this::compareOnce)
         .wake();
-    return comparison;
   }
 
   private boolean compareOnce() {

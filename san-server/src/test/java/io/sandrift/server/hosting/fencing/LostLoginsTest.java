@@ -63,7 +63,8 @@ class LostLoginsTest {
           0,
           Collections.nCopies(volume.fixed().partitions(), PartitionState.first(List.of(HERE))));
   private final MemoryLineage primary = new MemoryLineage(HERE, volume, map, Optional::empty);
-  private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
+  private final NexusEpochZnodes atOther =
+      new NexusEpochZnodes(zookeeper, OTHER.value(), id -> List.of());
   private final PeerCalls here = peers.at(HERE);
   private final PeerCalls other = peers.at(OTHER);
   private final Set<ServerId> hung = ConcurrentHashMap.newKeySet();
@@ -71,7 +72,9 @@ class LostLoginsTest {
   private final LostLogins ofOther =
       new LostLogins(OTHER, zookeeper, other, () -> hung.contains(OTHER));
 
-  private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, here, lost);
+  private volatile Instant earliest = Instant.EPOCH;
+  private final AbandonedLogins abandoned =
+      new AbandonedLogins(zookeeper, here, lost, () -> earliest);
 
   private final ExtendedCopyLogins copies = new ExtendedCopyLogins(zookeeper, here);
 
@@ -153,7 +156,9 @@ class LostLoginsTest {
     isOtherAlive = false;
     assertThat(wasLost()).isTrue();
 
-    new NexusEpochZnodes(zookeeper, HERE.value()).take(LineageSpec.of(volume), NEXUS).get();
+    new NexusEpochZnodes(zookeeper, HERE.value(), id -> List.of())
+        .take(LineageSpec.of(volume), NEXUS)
+        .get();
 
     assertThat(wasLost()).isFalse();
   }
@@ -172,7 +177,7 @@ class LostLoginsTest {
     abandoned.fenceBeforeLogin(primary, "new").get();
     assertThat(wasLost()).isTrue();
 
-    abandoned.expireBy(() -> Instant.now().plus(NexusEpochZnodes.LOST_KEPT.multipliedBy(2)));
+    earliest = Instant.now().plus(NexusEpochZnodes.LOST_KEPT.multipliedBy(2));
     abandoned.fenceBeforeLogin(primary, "new").get();
     assertThat(wasLost()).isFalse();
   }
@@ -216,7 +221,7 @@ class LostLoginsTest {
     primary.login(epoch);
     MemoryLineage there = new MemoryLineage(OTHER, volume, map, Optional::empty);
     there.closedLogins().put(NEXUS, epoch);
-    new AbandonedLogins(zookeeper, other, ofOther).start(id -> Optional.of(there));
+    new AbandonedLogins(zookeeper, other, ofOther, () -> earliest).start(id -> Optional.of(there));
 
     abandoned.fenceBeforeLogin(primary, "new").get();
 

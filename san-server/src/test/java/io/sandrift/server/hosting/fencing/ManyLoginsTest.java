@@ -14,6 +14,7 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
@@ -42,7 +43,7 @@ class ManyLoginsTest {
     try (CuratorFramework zookeeper =
         Ensemble.at(ENSEMBLE.connectString()).client(Duration.ofSeconds(30))) {
       zookeeper.start();
-      NexusEpochZnodes epochs = new NexusEpochZnodes(zookeeper, Longest.name(0));
+      NexusEpochZnodes epochs = new NexusEpochZnodes(zookeeper, Longest.name(0), id -> List.of());
       long first = epochs.take(lineage, nexus(0)).join();
       for (int from = 1; from < SESSIONS; from += 256) {
         IntStream.range(from, Math.min(SESSIONS, from + 256))

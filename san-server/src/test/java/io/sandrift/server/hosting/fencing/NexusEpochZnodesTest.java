@@ -47,7 +47,7 @@ class NexusEpochZnodesTest {
         CuratorFrameworkFactory.newClient(
             server.getConnectString(), 20_000, 5_000, new RetryOneTime(50));
     zookeeper.start();
-    epochs = new NexusEpochZnodes(zookeeper, "a");
+    epochs = new NexusEpochZnodes(zookeeper, "a", id -> List.of());
   }
 
   @AfterEach
@@ -59,7 +59,7 @@ class NexusEpochZnodesTest {
   @Test
   void eachLoginTakesAGreaterEpochAtWhateverServer() throws Exception {
     long first = take(epochs);
-    long second = take(new NexusEpochZnodes(zookeeper, "b"));
+    long second = take(new NexusEpochZnodes(zookeeper, "b", id -> List.of()));
     assertThat(second).isGreaterThan(first);
     assertThat(isCurrent(first)).isFalse();
     assertThat(isCurrent(second)).isTrue();
@@ -167,7 +167,7 @@ class NexusEpochZnodesTest {
     try (CuratorFramework another =
         CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50))) {
       another.start();
-      epoch = get(new NexusEpochZnodes(another, "b").take(volume, NEXUS));
+      epoch = get(new NexusEpochZnodes(another, "b", id -> List.of()).take(volume, NEXUS));
     }
     assertThat(isCurrent(epoch)).isTrue();
   }
@@ -177,8 +177,8 @@ class NexusEpochZnodesTest {
     for (int i = 0; i < 20; i++) {
       get(epochs.take(volume, "iqn.2026-11.io.sandrift:new-each-time-" + i));
     }
-    long elsewhere = take(new NexusEpochZnodes(zookeeper, "b"));
-    NexusEpochZnodes again = new NexusEpochZnodes(zookeeper, "a");
+    long elsewhere = take(new NexusEpochZnodes(zookeeper, "b", id -> List.of()));
+    NexusEpochZnodes again = new NexusEpochZnodes(zookeeper, "a", id -> List.of());
     again.forgetEarlier(volume.id(), Instant.now());
     again.forgetEarlier(
         volume.id(), Instant.now().plus(NexusEpochZnodes.LOST_KEPT.multipliedBy(2)));
