@@ -3,24 +3,29 @@ package io.sandrift.load.pressure;
 import java.util.Arrays;
 
 /**
- * Estimates a server's capacity from its measured latencies: its knee, which is the queue depth
- * above which latency climbs, and its latency under light load. Immutable; each window yields a new
- * instance.
+ * Learns how many commands a server can have in flight before they begin to queue. A graph of
+ * latency over queue depth is flat at first and then bends upwards; the depth at that bend is the
+ * <em>knee</em>. The balancer divides a server's queue depth by its knee, so that a small and a
+ * large server can be compared. Immutable: {@link #after} returns the next estimate.
  *
- * <p><em>Unloaded latency</em> is a low quantile of the windows' percentiles. It falls fast, but
- * rises slowly and only in windows with light load, so that load is never mistaken for the
- * hardware's own speed.
+ * <p>The input is one <em>window</em> of measurements at a time: the mean queue depth and the
+ * latencies of one sample. Two things are learned from the windows:
  *
- * <p><em>The knee</em> follows from the median's climb, its ratio to its unloaded value, which is
- * kept for depths of 1, 2, 4, …. The knee lies where the climb passes two: between the greatest
- * depth with a lower climb and the next observed depth. If no climb has been observed, the knee
- * only rises, to twice the depth that was handled well. It never falls for lack of load.
+ * <ol>
+ *   <li>The <em>unloaded latency</em>, which commands have when nothing queues. It falls fast, but
+ *       rises slowly and only under light load, so that load is never mistaken for slow hardware.
+ *   <li>For the depths 1, 2, 4 and so on, the <em>climb</em>: the median latency divided by the
+ *       unloaded one. The knee is the depth at which the climb passes two. With a climb of 1.5 at
+ *       depth 16, and of 2.5 at depth 32, it is about 23.
+ * </ol>
  *
- * <p>Policies compare servers by these values, so one bad minute must not make two equal servers
- * differ. Windows in which other processes keep the processors busy are ignored. A climb is
- * measured against the unloaded latency at that time, so that slowness before JIT compilation
- * doesn't count against the server. A depth counts only with enough windows, of which older windows
- * weigh less, and the knee moves slowly.
+ * <p>If the climb has never passed two, the knee rises to twice the greatest depth that was seen.
+ * It never falls for lack of load.
+ *
+ * <p>One bad minute must not make two equal servers differ. So a depth counts only after enough
+ * windows, older windows weigh less, and the knee moves slowly. Windows in which other processes
+ * keep the processors busy are ignored. Each climb uses the unloaded latency of its own time, so
+ * that the slow start before JIT compilation doesn't count against the server.
  */
 public final class KneeEstimate {
 

@@ -6,23 +6,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load that one client session puts on the server that serves it.
+ * What a server has measured about one iSCSI session: how much work the session makes, and where
+ * its data and its host are. Each server publishes these in its {@link Sample}, and the policies
+ * use them to choose which session to move, and to which server.
  *
- * @param session its identity, the same wherever the session is served: twelve hexadecimal digits
- * @param client the session's owner, such as an initiator's name; sessions of one client are spread
- * @param service the session's type of service
+ * @param session the session's id of twelve hexadecimal digits, which stays the same when it moves
+ * @param client the initiator's name; the policies spread one initiator's sessions over servers
+ * @param service the service class of the session's volume, which selects the policy
  * @param since when the session arrived at its current server
  * @param operationsPerSecond completed commands
  * @param bytesPerSecond bytes read and written
- * @param queue the mean number of commands in flight
- * @param locality for each server, the share of the session's operations whose data are there, 0 to
- *     1; a missing server has 0
- * @param linkMillis the time that a command spends in sockets and on the link
+ * @param queue the mean number of commands in flight in the server
+ * @param locality for each server, the share of the session's commands (0 to 1) whose data are on
+ *     that server. A session has to forward the fewest commands at the server with the highest
+ *     share. A server that isn't listed has 0
+ * @param linkMillis the time that a command spends between the host and the server, in sockets and
+ *     on the network
  * @param failedShare the share of its commands that fail, 0 to 1
- * @param homeServer the server on the host's machine, or else its volume's home server; null if
- *     there is neither
- * @param isHostAtHome whether that is the server on the host's machine
- * @param zone the host's zone; empty if it has none, or the session is idle or a multipath host's
+ * @param homeServer the server where the session should preferably be: the one that runs on the
+ *     host's own machine, or else the volume's home server; null if there is neither
+ * @param isHostAtHome whether {@code homeServer} runs on the host's own machine
+ * @param zone the zone (such as a room) in which the session should stay, which is its host's.
+ *     Empty if the host has none, if the session is idle, or if the host uses multipath
  */
 public record SessionLoad(
     String session,

@@ -242,13 +242,13 @@ public final class Distribution
   @Override
   public CompletableFuture<LoginRoute> route(
       LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
-    return router.route(query, target, reached, client);
+    return router.routeFromOwnPortal(query, target, reached, client);
   }
 
   @Override
   public CompletableFuture<LoginRoute> redirect(
       LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
-    return router.redirect(query, target, reached, client);
+    return router.routeFromGroupPortal(query, target, reached, client);
   }
 
   @Override

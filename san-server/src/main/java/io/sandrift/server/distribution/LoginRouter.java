@@ -94,14 +94,16 @@ final class LoginRouter {
     this.clock = clock;
   }
 
-  CompletableFuture<LoginRoute> route(
+  /** Routes a login that has reached one of this server's own portals. */
+  CompletableFuture<LoginRoute> routeFromOwnPortal(
       LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
-    return route(query, target, new Reached(reached, false), client);
+    return identifyAndChoose(query, target, new Reached(reached, false), client);
   }
 
-  CompletableFuture<LoginRoute> redirect(
+  /** Routes a login that has reached the group portal, which redirects even to this server. */
+  CompletableFuture<LoginRoute> routeFromGroupPortal(
       LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
-    return route(query, target, new Reached(reached, true), client)
+    return identifyAndChoose(query, target, new Reached(reached, true), client)
         .thenApply(
             route ->
                 route instanceof LoginRoute.Here
@@ -126,7 +128,8 @@ final class LoginRouter {
         .orElse(server);
   }
 
-  private CompletableFuture<LoginRoute> route(
+  /** Finds the login's session, and continues on the {@code distribution} thread. */
+  private CompletableFuture<LoginRoute> identifyAndChoose(
       LoginQuery query, Target target, Reached reached, InetAddress client) {
     DistributionMessages.SessionRef who =
         new DistributionMessages.SessionRef(
@@ -148,7 +151,7 @@ final class LoginRouter {
                 locator
                     .recognise(who)
                     .thenComposeAsync(
-                        known -> route(locator.traced(known), target, reached), thread)
+                        known -> chooseServer(locator.traced(known), target, reached), thread)
                     .whenComplete(
                         (found, failure) -> {
                           if (failure != null
@@ -186,7 +189,8 @@ final class LoginRouter {
     return paths;
   }
 
-  private CompletableFuture<LoginRoute> route(
+  /** Follows a reservation, a multipath host's choice or a move, and otherwise asks the policy. */
+  private CompletableFuture<LoginRoute> chooseServer(
       DistributionMessages.SessionRef who, Target target, Reached reached) {
     String id = who.session();
     ServerId self = environment.self();
@@ -271,10 +275,11 @@ final class LoginRouter {
     locator.abandonMove(who.session());
     return slave
         .decide(who, target, paths.avoidedBy(who, target.service()))
-        .thenApplyAsync(decision -> route(who, target, reached, decision), thread);
+        .thenApplyAsync(decision -> followDecision(who, target, reached, decision), thread);
   }
 
-  private LoginRoute route(
+  /** Sends the host to the selected server. Without one, it stays here if it may. */
+  private LoginRoute followDecision(
       DistributionMessages.SessionRef who,
       Target target,
       Reached reached,

@@ -10,8 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Collects the reads of one event loop iteration into a batch. Each loop has its own batch, since a
- * shared one would wait for the slowest loop. Safe for all threads.
+ * Collects the reads of one event loop iteration into a batch, and handles the batch in two steps.
+ * First it lets {@code inCall} do the reads that it can on the loop's own thread, as one disk call
+ * that {@link InlineIo} supervises. Then it passes the remaining reads to {@code then}.
+ *
+ * <p>Each loop has its own batch, since a shared one would wait for the slowest loop. Safe for all
+ * threads.
  */
 final class EventLoopBatches<R> {
   private final InlineIo inline;

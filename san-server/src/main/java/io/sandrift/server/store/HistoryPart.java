@@ -9,11 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One chunk of the data that are copied from one disk's store to another, snapshots included. It
- * has a {@link GrainHistory} for each of some adjacent grains (64 KiB ranges) of a stripe unit.
- * Only the first may continue an earlier part, and only the last may be incomplete.
+ * The unit in which a partition's data are copied to another disk or server, as in a resync or a
+ * move. Snapshots must arrive too, so it holds every stored version of the blocks in its range, and
+ * not only the newest.
  *
- * @param firstGrain its number within the stripe unit
+ * <p>The range is up to 16 adjacent <em>grains</em> (64 KiB each) of one stripe unit, and each
+ * grain's versions are a {@link GrainHistory}. A grain with many snapshots may be too large for one
+ * part. It then ends this part and begins the next, and {@link #nextBefore} says where to continue.
+ *
+ * @param firstGrain the number of the first grain within its stripe unit
  * @param doubts the blocks that a power cut has left unverified; they are never sent to another
  *     server
  */

@@ -11,7 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Unlocks, mounts and unmounts the disks that Sandrift has formatted. Erases nothing. */
+/**
+ * Makes the disks that Sandrift has formatted available on this machine, and takes them away again.
+ * Erases nothing.
+ *
+ * <p>{@link #mount} unlocks and mounts a disk that the machine knows. {@link #adopt} takes over a
+ * disk from an earlier installation: it checks whose data the disk has, finds its key, and adds it
+ * to the {@link BootFiles}, so that it is mounted at each boot. {@link #handOver} then gives its
+ * files to this installation's user. {@link #release} unmounts and locks a disk, and removes it
+ * from those files.
+ */
 public record DiskMounts(DiskPrograms tools, BootFiles files) {
 
   /** Does nothing if it is mounted. */

@@ -36,7 +36,13 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The parts of the surrounding server that mirroring uses.
+ * This cluster, as mirroring sees it from one server: the services that mirroring uses, and the
+ * checks that it makes of the local volumes.
+ *
+ * <p>The checks find a mirror's volumes and the snapshots of its recovery points, and tell whether
+ * those are intact. They also tell whether a volume's servers are nearly full, and whether all
+ * servers are new enough for a change. Safe for all threads; a method may block unless it says
+ * otherwise.
  *
  * @param admission gives a new standby volume this site's defaults, such as its number of copies
  * @param space the servers' used space; doesn't block

@@ -36,7 +36,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A gRPC server on a Unix socket. Register all handlers first, and then call {@link #listen}. */
+/**
+ * The CSI driver's gRPC server on a Unix socket, with the rules that CSI sets for all its calls:
+ *
+ * <ul>
+ *   <li>Only one call at a time may change a volume or a snapshot; another is aborted.
+ *   <li>A handler's exception becomes a gRPC status, and refusals and changes are logged.
+ *   <li>A stream of answers waits for a slow caller.
+ * </ul>
+ *
+ * <p>Register all handlers first, and then call {@link #listen}. Handlers run on gRPC's threads,
+ * and may block.
+ */
 public final class GrpcEndpoint implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(GrpcEndpoint.class);
