@@ -25,7 +25,10 @@ public final class ImpairmentDetector {
   /** Windows in a row that must show an impairment, or its end. */
   public static final int WINDOWS = 5;
 
+  /** A finding expires after this time, unless the server has shown sooner that it is well. */
   static final Duration MEMORY = Duration.ofMinutes(15);
+
+  /** Each relapse doubles the time for which a finding is kept, up to this. */
   private static final Duration MAX_MEMORY = Duration.ofHours(2);
 
   /** A short burst of another program, or of the JIT compiler after a start, soon passes. */

@@ -32,6 +32,15 @@ import java.util.Map;
  * more of them than a fast one. The lower parts show how long commands wait, have no upper limit,
  * and so tell saturated servers apart. An {@link Impairment} (a finding that the server performs
  * worse than the others) keeps its part high while the server has too few clients to measure it.
+ *
+ * <p>The latency part is 0 until the server has measured its unloaded latency. One slow peer among
+ * several doesn't count for PEERS. Delays by other programs count for PROCESSOR only above twice
+ * those of the other servers. A wait counts less while fewer than one command waits on average. All
+ * figures are smoothed over a few seconds.
+ *
+ * <p>For example, 12 commands in flight at a knee of 24 give 0.5, and so does a p99 of 3 ms at an
+ * unloaded p99 of 0.3 ms. A link that is 20 % used gives 0.2, 1 GiB of dirty data with flushes of
+ * 100 ms gives 0.25, and processors that are 70 % used give 0. The pressure is then 0.5.
  */
 public final class PressureFormula {
 

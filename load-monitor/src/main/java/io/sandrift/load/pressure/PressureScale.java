@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The thresholds at which a server's resources count as saturated when its pressure (its normalised
  * load) is computed. They cover the resources whose limits are not learned from measurements.
- * docs/contributing/rules.md explains the defaults.
+ * docs/explanations/load.md lists the defaults.
  *
  * @param latencyRatio the ratio of the 99th percentile to its unloaded value at which latency
  *     counts as saturated; above 1

@@ -74,7 +74,7 @@ class KneeEstimateTest {
     assertThat(learned.unloadedP99Micros()).isLessThanOrEqualTo(before * 1.5);
   }
 
-  /** The worked example of docs/contributing/rules.md. */
+  /** A worked example, in which the median latency doubles between the depths 8 and 16. */
   @Test
   void theExampleOfTheDocumentationIsRight() {
     KneeEstimate learned = KneeEstimate.INITIAL;

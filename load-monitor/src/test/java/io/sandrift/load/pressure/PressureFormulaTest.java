@@ -19,7 +19,7 @@ class PressureFormulaTest {
     assertThat(FORMULA.of(Samples.idle("a")).value()).isZero();
   }
 
-  /** The worked example of docs/contributing/rules.md. */
+  /** The example in the comment of {@link PressureFormula}. */
   @Test
   void theWorkedExampleOfTheDocumentationIsRight() {
     Sample sample =

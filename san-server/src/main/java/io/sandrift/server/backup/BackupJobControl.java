@@ -28,7 +28,13 @@ final class BackupJobControl implements TransferControl {
   static final Duration TIMEOUT = Duration.ofHours(1);
 
   private static final Duration HANGS_AFTER = Duration.ofSeconds(10);
+
+  /**
+   * A job saves its position this often, so a server that continues it repeats about this much
+   * work.
+   */
   private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -33,7 +33,10 @@ final class BackupScheduler implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /** The interval between two collections at a target that has deleted backups. */
   private static final Duration COLLECT_EVERY = Duration.ofHours(1);
+
   private static final Duration POLL_EVERY = Duration.ofSeconds(10);
 
   /**

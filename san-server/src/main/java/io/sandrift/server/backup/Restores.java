@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Restores {
 
+  /** How long a promotion waits for the target to name a newer backup. */
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 
   /**

@@ -26,7 +26,13 @@ final class SpeedProbe<C> {
   private static final Logger LOG = LoggerFactory.getLogger(SpeedProbe.class);
 
   static final int LANES = 4;
+
+  /**
+   * How long a probe measures. Its first steps, which make the scratch file or the connection, may
+   * take as long again.
+   */
   static final Duration LENGTH = Duration.ofMillis(1500);
+
   private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
   /** A sleeping thread that wakes this late has seen the whole process stand still. */

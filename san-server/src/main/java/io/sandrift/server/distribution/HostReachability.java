@@ -29,6 +29,7 @@ final class HostReachability {
   /** Longer than initiators try to connect. */
   private static final Duration MAX_CONNECT_ATTEMPT = Duration.ofMinutes(1);
 
+  /** How long a host isn't sent to a server at which it failed to arrive, as behind a firewall. */
   static final Duration AVOID_TIME = Duration.ofMinutes(10);
 
   private record Redirect(ServerId to, Instant at) {}

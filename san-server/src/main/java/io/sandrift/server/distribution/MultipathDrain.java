@@ -15,6 +15,9 @@ import java.util.function.Predicate;
  * during a drain. Each server is a target port of its own, and a host's persistent reservation key
  * is registered at one port only (SPC-4 5.13.7). So a path is closed instead of moved, unless it is
  * its host's last path and has no registration. Confined to the {@code distribution} thread.
+ *
+ * <p>A closed path is refused until the server takes sessions again. A last path that was moved
+ * returns to its own server at its next login, without what it has registered meanwhile.
  */
 final class MultipathDrain {
 

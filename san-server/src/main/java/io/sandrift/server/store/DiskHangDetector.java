@@ -15,9 +15,14 @@ import java.util.concurrent.atomic.LongAdder;
  * Detects a hung disk: reads, writes or syncs are in flight, and none of them completes in time. A
  * long queue that makes progress isn't a hang, even if it is the kernel's queue: see {@link
  * #noteDeviceWrites}.
+ *
+ * <p>A ZFS pool shows no device, and always gets {@link #BUSY_TIMEOUT}. A plain directory, like the
+ * data directory, gets {@link #HANG_TIMEOUT}. A request that was already sent to a hung disk waits
+ * for that disk.
  */
 public final class DiskHangDetector {
 
+  /** A disk is hung when none of its reads, or none of its writes, has ended for this long. */
   private static final Duration HANG_TIMEOUT = Duration.ofSeconds(1);
 
   /** How long I/O may wait behind the kernel's writeback, while the device completes that. */

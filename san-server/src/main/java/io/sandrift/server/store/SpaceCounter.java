@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  *   used   format (4), state (4), volumes (4); for each: id (16), slot bytes (8), written bytes (8);
  *          CRC32C (4)
  * </pre>
+ *
+ * <p>While the count is an estimate, {@code store.capacity} refuses no write; {@code store.reserve}
+ * always holds.
  */
 final class SpaceCounter {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceCounter.class);

@@ -11,6 +11,10 @@ import java.util.Map;
 final class DiskFillForecast {
 
   private static final double WINDOW_SECONDS = 10;
+
+  /**
+   * The forecast adds what hosts will write in this time, at the rate last measured between moves.
+   */
   private static final double HORIZON_SECONDS = 600;
 
   private static final double VALID_SECONDS = 120;

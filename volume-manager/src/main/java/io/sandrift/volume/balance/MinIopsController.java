@@ -19,6 +19,14 @@ import org.jspecify.annotations.Nullable;
  * falls by a fifth while a volume starves, and rises by a twentieth while it doesn't, so the disks'
  * capacity need not be known. The limits end when the volume's demand falls, or when they prove
  * unable to give it its minimum. Used by one thread.
+ *
+ * <p>Near the rate that starved the volume, a limit rises slowly, and even a moment of shortage
+ * lowers it again. The limits are removed within 10 s when the volume asks for less, or its minimum
+ * changes.
+ *
+ * <p>Limits gain little while the neighbours' commands still queue at the disks. So the gain tells
+ * whether the minimum is within reach only once those queues are gone, and the neighbours have lost
+ * half of their remaining rate.
  */
 final class MinIopsController {
 

@@ -27,7 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class MoveScheduler {
 
   private static final double SECONDS_TO_MEASURE = 3;
+
+  /**
+   * After two batches in a row from which hosts gained nothing, no copy moves for heat for this
+   * long. Each further such batch doubles the time.
+   */
   private static final double FIRST_BACKOFF_SECONDS = 600;
+
   private static final double MAX_BACKOFF_SECONDS = 24 * 3600;
   private static final double LEAD_STAYS_SECONDS = 60;
   private static final double SECONDS_BETWEEN_ADVICE = 600;

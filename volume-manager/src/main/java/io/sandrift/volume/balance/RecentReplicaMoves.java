@@ -12,7 +12,16 @@ import java.util.Map;
  */
 final class RecentReplicaMoves {
 
+  /**
+   * A moved copy stays this long. A disk that gave it for space gets none of its lineage back for
+   * as long.
+   */
   private static final double HOUR = 3600;
+
+  /**
+   * A moved copy stays this long if hosts gained nothing. A disk that gave it for another goal than
+   * space gets none of its lineage back for as long.
+   */
   private static final double DAY = 24 * HOUR;
 
   /** A disk that has given copies of a volume away. */

@@ -31,18 +31,32 @@ import java.util.stream.IntStream;
  * a moment by a probe. A busy part then does as much as the others, and a slow one less than a
  * third.
  *
+ * <p>A part that is slower by nature returns after {@link #QUIET_HOLDS} hold periods in which its
+ * share of the load would have kept it under half busy.
+ *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
 final class SlowPartDetector {
 
+  /** A part is slow if the others of its kind do over this many times as much. */
   private static final double SLOW_RATIO = 3;
+
+  /** A slow part is used again once the others do at most this many times as much. */
   private static final double RECOVERED_RATIO = 2;
+
   private static final int MAX_COMPARED = 8;
 
   private static final double SECONDS_UNTIL_TEST = 3;
   private static final double FRESH_SECONDS = 15;
   private static final double STALE_SECONDS = 600;
+
+  /**
+   * A slow part is avoided for at least this hold period, and is then probed from time to time.
+   * Each relapse doubles the period.
+   */
   private static final int FIRST_HOLD_SECONDS = 60;
+
+  /** Relapses lengthen the hold period up to this. */
   private static final int MAX_HOLD_SECONDS = 7200;
 
   /**

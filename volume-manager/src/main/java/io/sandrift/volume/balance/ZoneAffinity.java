@@ -23,10 +23,16 @@ import java.util.stream.Collectors;
  * snapshots and clones) are in one zone, it moves the primary roles to the replicas in that zone.
  * That copies no data, so it needn't wait for moves or repairs. Times are in seconds. Used by one
  * thread.
+ *
+ * <p>Sessions of snapshots don't count. The planner doesn't hand these roles to another zone to
+ * even out reads.
  */
 final class ZoneAffinity {
 
+  /** How long all sessions must have been served in one zone before the primary roles follow. */
   private static final double MIN_STAY_SECONDS = 60;
+
+  /** A lineage follows its sessions at most once in this time. */
   private static final double COOLDOWN_SECONDS = 600;
 
   /** A report lists all its replicas of up to this many lineages, and must fit into one message. */

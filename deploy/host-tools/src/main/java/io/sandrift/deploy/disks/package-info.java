@@ -5,6 +5,10 @@
  *
  * <p>They run on the command's thread, and ask the cluster before {@code devices} erases anything.
  * Uses {@code devices}, {@code linux} and {@code local}.
+ *
+ * <p>A new server with encrypted {@code --disks} starts only once it has added them, and keeps
+ * copies off its data directory. Nothing is written below the mount point of a missing disk. The
+ * unit {@code sandrift-trim} takes one disk after the other, and skips holes under 16 MiB.
  */
 @NullMarked
 package io.sandrift.deploy.disks;

@@ -23,7 +23,11 @@ import java.util.function.Function;
  */
 public final class SnapshotSizes implements AutoCloseable {
 
+  /**
+   * A list omits the sizes after this time. The count continues, and a later list shows its result.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private static final int THREADS = 2;
 
   /**

@@ -15,6 +15,11 @@ import java.util.stream.StreamSupport;
  *
  * <p>ATA attributes go by their names, since makers give one number different meanings, and
  * smartmontools' drivedb.h then renames it.
+ *
+ * <p>A health check doesn't count if it fails only for heat or the enclosure, or because an NVMe
+ * drive without errors and with all its spare has passed its rated writes. Some SSDs use the
+ * attribute {@code Offline_Uncorrectable} for other things, so if smartmontools doesn't know the
+ * SSD's model, that count makes the drive only worn.
  */
 public record SmartReport(JsonNode json, Instant time) {
   private static final int MANY_SECTORS = 10;

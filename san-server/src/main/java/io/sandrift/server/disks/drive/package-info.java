@@ -3,6 +3,8 @@
  *
  * <p>It reads only files that every user may read, on the caller's thread, and imports nothing of
  * the server.
+ *
+ * <p>The paths of a multipath map count as one drive.
  */
 @NullMarked
 package io.sandrift.server.disks.drive;

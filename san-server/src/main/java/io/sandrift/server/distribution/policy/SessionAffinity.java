@@ -28,7 +28,12 @@ final class SessionAffinity {
   /** A session that does less gains nothing from a move. */
   private static final double MIN_OPERATIONS = 10;
 
+  /**
+   * A session that has returned waits this long before it returns again. Each further return
+   * doubles the wait.
+   */
   private static final Duration FIRST_PAUSE = Duration.ofMinutes(10);
+
   private static final Duration MEMORY = Duration.ofDays(1);
 
   /** A session's last return. The pause before the next doubles each time. */

@@ -8,6 +8,9 @@ import java.util.function.BooleanSupplier;
  * its network link is flapping. If they rejoined, the next outage would stall the hosts again.
  *
  * <p>Time is counted in probe rounds, as in {@link IsolationRule}. Does no I/O; for one thread.
+ *
+ * <p>The replicas return at once if another copy of their partitions is missing, or if min-in-sync
+ * needs them.
  */
 final class FlapRule {
   /**

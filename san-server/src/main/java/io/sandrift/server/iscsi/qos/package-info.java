@@ -5,6 +5,9 @@
  *
  * <p>Called by sessions on their event loops, and by the admin API. Its own work runs on the thread
  * {@code qos}.
+ *
+ * <p>A server queues about one second's worth of commands for each session, and the rest wait at
+ * the host. Commands that were admitted before a limit was lowered may wait longer.
  */
 @NullMarked
 package io.sandrift.server.iscsi.qos;

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PathQuality {
 
+  /** The interval between two pings on a path. */
   static final Duration ROUND = Duration.ofMillis(400);
 
   /** This many silent rounds are an outage: long enough for replicas to fall out of sync. */

@@ -48,7 +48,10 @@ public final class PathWatch implements AutoCloseable {
   private static final int FORMAT = 1;
   private static final int MAX_SERVERS = 4;
   private static final int MAX_HOSTS = 8;
+
+  /** The size of the full-sized ping beyond a router, where the path's MTU is unknown. */
   private static final int ROUTED_MTU = 1280;
+
   private static final int LARGEST_MTU = 9216;
 
   /** A machine that stops or starts does so for all paths within this many rounds. */

@@ -45,6 +45,36 @@
  * equal, so an interrupted resync resumes where it stopped. Without free space it pauses, and
  * retries every 2 s.
  *
+ * <p><b>Falling out of sync.</b> A replica leaves the in-sync set even if nobody writes, because
+ * reads need its confirmation, and a write may come at any time. If nothing was written, it rejoins
+ * within seconds of answering again. It falls out of sync when:
+ *
+ * <ul>
+ *   <li>its server doesn't answer for a second, or its disk counts as hung, even through another
+ *       volume's I/O;
+ *   <li>a sync of its disk fails, or the planner sets it aside;
+ *   <li>it doesn't answer in time at a takeover (0.3 s), or when an unused volume is opened (3 s);
+ *   <li>another replica takes over after a restart or a power cut;
+ *   <li>it finds its own state impossible, which is an internal error.
+ * </ul>
+ *
+ * <p>After a secondary dies or hangs, I/O continues within about a second, or within 1.5 s if hosts
+ * were reading there under a lease. After a primary does, a secondary takes over in about 1.5 s,
+ * when the lease of 1 s has surely expired. If the link between the only two servers is slow, each
+ * drops the other's replicas. A volume with three copies that is written while a server is away
+ * stays open, and takes memory, until all copies are back.
+ *
+ * <p><b>Repairs from a replica that is out of sync.</b> Such a replica repairs a block only if it
+ * provably has the same version, which a matching checksum doesn't show. So the record of changes
+ * ({@code ChangedBlocks}) must show that nobody has written the block, or the two blocks must be
+ * equal but for 16 neighbouring bytes. That record is exact while the partition keeps its primary.
+ * Afterwards, a write within the same grain counts too, and so do the writes of the minute before
+ * the replica fell out of sync.
+ *
+ * <p><b>After a power cut,</b> a volume resumes with one in-sync replica and without an error if it
+ * was not open, got only logged durable writes, or had been synced by {@code IdleSync}. A volume
+ * that is not open resumes at its first login after {@code replication.unsure-wait}.
+ *
  * <p>See docs/decisions/0011-replicated-partitions.md.
  */
 @NullMarked

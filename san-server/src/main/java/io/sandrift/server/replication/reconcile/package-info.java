@@ -15,6 +15,10 @@
  * chosen server checks its own figures before it admits the copy. {@code ResyncAdmission} holds a
  * resync back while the data that its volume lacks don't fit. When a write is refused for lack of
  * space, {@code SpaceRequests} asks the partition's servers to free some.
+ *
+ * <p>A disk sends two rebuilt partitions at a time, and takes two, as long as all that arrive at a
+ * server would together fit on its emptiest disk. A server whose copies were rebuilt no longer
+ * counts towards an outage.
  */
 @NullMarked
 package io.sandrift.server.replication.reconcile;

@@ -44,6 +44,7 @@ public final class CopyRateControl {
 
   private static final double MAX_RATE = 4e9;
 
+  /** Copying slows down while the clients' 99th percentile exceeds its baseline by this factor. */
   private static final double SLOW = 1.25;
 
   /** Smoothing weight of each new second's slowdown, as percentiles vary widely between seconds. */

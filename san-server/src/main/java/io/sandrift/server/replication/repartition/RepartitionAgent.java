@@ -44,6 +44,7 @@ public final class RepartitionAgent implements AutoCloseable {
   /** Polling interval for an unfinished plan when no notification arrives. */
   private static final long IDLE_MILLIS = 500;
 
+  /** A plan fails after this many attempts at a move, which take about nine minutes. */
   private static final int MAX_ATTEMPTS = 40;
 
   /** About a minute, in which another server may restart and take the replica. */

@@ -6,6 +6,9 @@
  *
  * <p>The node wires this package, and the admin API queries it. It has its own threads, and knows
  * neither SCSI nor iSCSI.
+ *
+ * <p>While a partition with a single replica moves, its requests wait for three updates of
+ * ZooKeeper.
  */
 @NullMarked
 package io.sandrift.server.replication.repartition;

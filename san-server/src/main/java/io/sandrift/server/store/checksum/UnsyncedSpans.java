@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * Tracks the spans (2 MiB ranges) of an extent file that have changes which no sync has covered.
  * Once a sync has failed, a read there may return older data. Safe for all threads.
+ *
+ * <p>Reads of those spans then fail, and a resync of them waits.
  */
 final class UnsyncedSpans {
   private static final int WORDS =

@@ -16,6 +16,16 @@
  * <p>An unlogged change that overlaps a record is acknowledged only once the log has an
  * <em>overwrite notice</em> for it. For the reason, see
  * docs/decisions/0022-judge-a-disk-by-the-disk.md.
+ *
+ * <p>The ring has 64 MiB, so a replay repeats at most 16,000 writes. A disk bypasses its log while
+ * that is full or overloaded. A power cut may tear the log's last access, which was never
+ * acknowledged. Damage that lies only inside that access, behind its first sector, looks the same
+ * and isn't reported. If a sector takes no write, the next start syncs each block of the log
+ * separately, and takes longer.
+ *
+ * <p>Linux reports a failed write only at the next sync, which comes within 5 s of a logged write.
+ * If memory is so short that Linux drops both that block and its checksum before then, a read in
+ * between returns the older data.
  */
 @NullMarked
 package io.sandrift.server.store.log;

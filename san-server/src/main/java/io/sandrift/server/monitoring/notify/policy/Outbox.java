@@ -30,10 +30,15 @@ import org.jspecify.annotations.Nullable;
 public record Outbox(Map<String, ReportedAlert> told, List<Message> messages, Attempt attempt) {
   public static final Outbox EMPTY = new Outbox(Map.of(), List.of(), new Attempt(0, "", "", 0, 0));
 
+  /** Only the newest messages wait. The open alerts of a dropped message are queued again. */
   static final int MAX_MESSAGES = 50;
+
   static final Duration MESSAGES_KEPT = Duration.ofDays(1);
   private static final Duration ENDS_KEPT = Duration.ofDays(7);
+
+  /** The delay after a first failure. It doubles up to {@link #MAX_RETRY}. */
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
+
   private static final Duration MAX_RETRY = Duration.ofMinutes(2);
   private static final int LAST_RESORT_EVERY = 16;
 

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes, compresses and encrypts the content of backup objects, and reverses that. Safe for all
  * threads.
+ *
+ * <p>One key should encrypt no more than about 2^32 objects. That is 4 PiB of pieces sent, deleted
+ * ones included.
  */
 final class ObjectCodec {
 

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *       because the root may still appear after its pieces are gone.
  * </ul>
  *
+ * <p>The base is the volume's last backup, or else one of a clone or of an earlier volume with its
+ * name. Equal pieces of unrelated volumes are therefore shared only within a generation.
+ *
  * @param generation of backups that begin now; rises with the clock, so a new ledger repeats none
  * @param users the running backups and restores, by their keys
  * @param deleted the backups whose roots are still to be removed
