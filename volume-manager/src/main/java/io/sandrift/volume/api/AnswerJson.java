@@ -27,6 +27,7 @@ public final class AnswerJson {
                 @Override
                 public void setupModule(SetupContext context) {
                   context.addValueInstantiators(new AbsentFields());
+                  context.appendAnnotationIntrospector(new AbsentGroups());
                 }
               });
 
