@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.MissingServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,24 @@ public record GatheredReplies(List<JsonNode> views, ArrayNode missing) {
           }
         });
     return new GatheredReplies(views, missing);
+  }
+
+  /** The answers as records. */
+  public <T extends Record> List<T> views(Class<T> type) {
+    return views.stream().map(view -> read(view, type)).toList();
+  }
+
+  public List<MissingServer> missingServers() {
+    return missing.valueStream().map(server -> read(server, MissingServer.class)).toList();
+  }
+
+  /** One server's answer as a record. */
+  public static <T extends Record> T read(JsonNode view, Class<T> type) {
+    try {
+      return AnswerJson.read(view, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The elements of all answers, if those are lists. */

@@ -3,6 +3,7 @@ package io.sandrift.volume.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.api.AnswerJson;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * An answer of the admin API, as a record and as it was received. A command reads the record, and
@@ -22,5 +23,13 @@ public record Answer<T extends Record>(T value, JsonNode json) {
           "the server's answer can't be read; use the command of that server's version",
           e);
     }
+  }
+
+  /**
+   * The elements of one of its lists, for a command that filters or changes the JSON that it
+   * prints.
+   */
+  public <E extends Record> List<Answer<E>> elements(String list, Class<E> type) {
+    return json.path(list).valueStream().map(element -> of(element, type)).toList();
   }
 }
