@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
@@ -102,7 +105,8 @@ record AdminRequests(HostPort admin) {
   /** False also if the server doesn't answer. */
   boolean hasEndedDrains() {
     try {
-      return !get("/v1/disks").findValuesAsText("state").contains("draining");
+      return AnswerJson.read(get("/v1/disks"), DisksView.class).disks().stream()
+          .noneMatch(disk -> disk.state().is(DiskView.State.DRAINING));
     } catch (IOException e) {
       return false;
     }

@@ -3,32 +3,23 @@ package io.sandrift.server.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.disks.Locations;
+import io.sandrift.volume.api.disks.DiskNeedsView;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 
 /**
- * The volumes that depend on one disk according to the catalog, whether its server runs or not.
- *
- * @param id as in its {@link DiskLabel}
- * @param volumes those with replicas on it
- * @param lastCopies those with a partition that is in sync only there
+ * Finds the volumes that depend on one disk according to the catalog, whether its server runs or
+ * not.
  */
-public record DiskDependents(UUID id, String name, List<String> volumes, List<String> lastCopies) {
+final class DiskDependents {
 
-  /**
-   * The disks of one server that aren't abandoned or being erased.
-   *
-   * @param cluster as in their labels
-   */
-  public record OfServer(
-      UUID cluster, boolean running, boolean removed, List<DiskDependents> disks) {}
+  private DiskDependents() {}
 
-  static DiskDependents of(
+  static DiskNeedsView.Dependents of(
       ServerId server,
       DiskList.Entry disk,
       Map<VolumeId, Locations> locations,
@@ -49,7 +40,7 @@ public record DiskDependents(UUID id, String name, List<String> volumes, List<St
         }
       }
     }
-    return new DiskDependents(
+    return new DiskNeedsView.Dependents(
         disk.id(), disk.name(), List.copyOf(volumes), List.copyOf(lastCopies));
   }
 }

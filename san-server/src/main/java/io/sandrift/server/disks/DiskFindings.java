@@ -3,7 +3,6 @@ package io.sandrift.server.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.KnownLineages;
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
@@ -11,6 +10,8 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.LargePartitions;
 import io.sandrift.server.replication.disks.Locations;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.Drive;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
@@ -40,17 +41,12 @@ public final class DiskFindings {
         .restoredSince(restoredSince)
         .forEach(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
     service.preserved().forEach(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
-    for (DiskStatus disk : service.settledStatuses()) {
+    for (DiskView disk : service.settledStatuses()) {
       String name = "disk " + disk.server() + ":" + disk.name();
       if (disk.lacksCopies()
           && !service.isInMaintenance()
           && !disk.name().equals(DiskList.DATA_DIRECTORY)) {
-        AlertType type =
-            switch (disk.state()) {
-              case MISSING -> AlertType.DISK_MISSING;
-              case HUNG -> AlertType.DISK_HUNG;
-              default -> AlertType.DISK_FAILED;
-            };
+        AlertType type = deathOf(disk);
         findings.add(new Finding(type, disk.trouble()));
       } else if (open.hasAdded() && disk.full()) {
         findings.add(
@@ -63,7 +59,7 @@ public final class DiskFindings {
                 name
                     + " is failing: "
                     + disk.failing()
-                    + (disk.state() == DiskStatus.State.OK
+                    + (disk.state().is(DiskView.State.OK)
                         ? ", and it is still in use"
                         : ", and it is " + disk.state())
                     + replacement(disk)));
@@ -87,7 +83,14 @@ public final class DiskFindings {
     return Finding.joined(findings);
   }
 
-  private static String replacement(DiskStatus disk) {
+  private static AlertType deathOf(DiskView disk) {
+    if (disk.state().is(DiskView.State.MISSING)) {
+      return AlertType.DISK_MISSING;
+    }
+    return disk.state().is(DiskView.State.HUNG) ? AlertType.DISK_HUNG : AlertType.DISK_FAILED;
+  }
+
+  private static String replacement(DiskView disk) {
     return (disk.name().equals(DiskList.DATA_DIRECTORY) || !Drive.areOne(disk.drives())
             ? "; replace that drive"
             : "; put in a new drive, and run 'sandrift disk replace %s:%s DEVICE' there"
@@ -109,7 +112,7 @@ public final class DiskFindings {
                               disk.name().equals(DiskList.DATA_DIRECTORY);
                           default -> false;
                         })
-                .map(DiskStatus::whereabouts)
+                .map(DiskView::whereabouts)
                 .collect(Collectors.joining()));
   }
 
@@ -188,9 +191,9 @@ public final class DiskFindings {
 
   /** The disks that take copies; none if the data directory is all there is. */
   public static List<DiskSpaces.Disk> spaces(DiskService service, Disks open) {
-    return (open.hasAdded() ? service.statuses() : List.<DiskStatus>of())
+    return (open.hasAdded() ? service.statuses() : List.<DiskView>of())
         .stream()
-            .filter(disk -> disk.state() == DiskStatus.State.OK)
+            .filter(disk -> disk.state().is(DiskView.State.OK))
             .map(
                 disk ->
                     new DiskSpaces.Disk(

@@ -1,8 +1,8 @@
 package io.sandrift.server.disks;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.volume.api.disks.Drive;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.sandrift.server.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.disks.drive.SmartWarning;
 import io.sandrift.server.hosting.Hosting;
@@ -12,6 +11,9 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.api.disks.DiskNeedsView;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.Drive;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.ServerReport.Activity;
@@ -403,12 +405,12 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** Doesn't wait for added disks. */
-  public List<DiskStatus> statuses() {
+  public List<DiskView> statuses() {
     return registry.list().disks().stream().map(reports::status).toList();
   }
 
   /** The same without the disks that are being added, which would look missing. */
-  public List<DiskStatus> settledStatuses() {
+  public List<DiskView> settledStatuses() {
     return registry.list().disks().stream()
         .filter(entry -> entry.number() < firstArriving)
         .map(reports::status)
@@ -431,10 +433,10 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** What the catalog expects of any server's disks. Blocks. */
-  public DiskDependents.OfServer needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
+  public DiskNeedsView needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
     List<KnownLineage> lineages = copies.lineages();
     Map<VolumeId, Locations> locations = registry.locationsOf(server);
-    return new DiskDependents.OfServer(
+    return new DiskNeedsView(
         setup.cluster(),
         isRunning,
         isRemoved,

@@ -1,10 +1,12 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.server.disks.DiskStatus.State;
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.SmartWarning;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.DiskView.State;
+import io.sandrift.volume.api.disks.Drive;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -100,7 +102,7 @@ final class DiskStatusReporter {
                 .formatted(Words.listed(names)));
   }
 
-  DiskStatus status(DiskList.Entry entry) {
+  DiskView status(DiskList.Entry entry) {
     int number = entry.number();
     Disk disk = disks.find(number).orElse(null);
     String path =
@@ -116,21 +118,20 @@ final class DiskStatusReporter {
         enlarged.possibleBytes(number).filter(any -> condition.state == State.OK);
     String growth =
         canGrowTo
-            .map(bytes -> DiskStatus.growthAdvice(setup.server().value(), entry.name(), bytes))
+            .map(bytes -> DiskView.growthAdvice(setup.server().value(), entry.name(), bytes))
             .orElse("");
     String advice =
         Stream.of(condition.advice, problem.orElse(""), growth)
             .filter(words -> !words.isEmpty())
             .collect(Collectors.joining("; "));
     Fullness fullness = disk == null ? Fullness.NONE : disks.fullness(disk);
-    DiskStatus.Plain consent =
-        entry.allowsPlain() ? DiskStatus.Plain.ALLOWED : DiskStatus.Plain.UNWANTED;
+    DiskView.Plain consent = entry.allowsPlain() ? DiskView.Plain.ALLOWED : DiskView.Plain.UNWANTED;
     Optional<SmartWarning> warning = drives.warningOf(number);
-    return new DiskStatus(
+    return new DiskView(
         setup.server().value(),
         entry.name(),
         path,
-        condition.state,
+        OpenEnum.of(condition.state),
         advice,
         fullness.capacityBytes(),
         fullness.storedBytes(),
@@ -152,8 +153,9 @@ final class DiskStatusReporter {
             .reportedAt(number)
             .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))
             .orElse(null),
-        encrypts && drives.isUnencrypted(number) ? consent : null,
-        canGrowTo.orElse(null));
+        encrypts && drives.isUnencrypted(number) ? OpenEnum.of(consent) : null,
+        canGrowTo.orElse(null),
+        condition.state == State.OK && fullness.isAbove(Fullness.Level.FULL));
   }
 
   private Condition condition(

@@ -1,11 +1,11 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.disks.drive.SmartReport;
 import io.sandrift.server.disks.drive.SmartWarning;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.api.disks.Drive;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.space.Fullness;
 import java.io.IOException;

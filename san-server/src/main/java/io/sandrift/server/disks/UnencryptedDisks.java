@@ -1,9 +1,11 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.Drive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,9 +39,10 @@ public final class UnencryptedDisks {
             + " isn't encrypted, as this cluster's disks are; to store readable data on it anyway, repeat with --no-encrypt");
   }
 
-  static Optional<Finding> finding(DiskStatus disk) {
-    boolean isInUse = disk.state() == DiskStatus.State.OK;
-    if (disk.plain() != DiskStatus.Plain.UNWANTED || (!isInUse && disk.volumes() == 0)) {
+  static Optional<Finding> finding(DiskView disk) {
+    boolean isInUse = disk.state().is(DiskView.State.OK);
+    if (!OpenEnum.of(DiskView.Plain.UNWANTED).equals(disk.plain())
+        || (!isInUse && disk.volumes() == 0)) {
       return Optional.empty();
     }
     String name = disk.server() + ":" + disk.name();

@@ -8,7 +8,6 @@ import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskSetup;
-import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.monitoring.metrics.Measurements;
@@ -22,6 +21,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.space.ClusterSpace;
@@ -180,7 +180,7 @@ final class NodeDisks {
 
   /** Adds the metrics of each disk. */
   Measurements addTo(Measurements page) {
-    for (DiskStatus disk : service().statuses()) {
+    for (DiskView disk : service().statuses()) {
       page.register(ServerMetrics.DISK_WORKING, disk.name(), () -> disk.lacksCopies() ? 0 : 1);
       page.register(ServerMetrics.DISK_USED, disk.name(), disk::usedBytes);
       page.register(ServerMetrics.DISK_CAPACITY, disk.name(), disk::capacityBytes);

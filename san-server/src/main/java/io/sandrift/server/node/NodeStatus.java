@@ -4,12 +4,12 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class NodeStatus implements ServerStatus {
   private final IntSupplier sessions;
   private final Supplier<Optional<String>> isolation;
   private final Supplier<Optional<String>> damage;
-  private final Supplier<List<DiskStatus>> diskStatuses;
+  private final Supplier<List<DiskView>> diskStatuses;
   private volatile @Nullable Registered registered;
   private volatile @Nullable Alerts alerts;
 
@@ -49,7 +49,7 @@ final class NodeStatus implements ServerStatus {
       IntSupplier sessions,
       Supplier<Optional<String>> isolation,
       Supplier<Optional<String>> damage,
-      Supplier<List<DiskStatus>> diskStatuses) {
+      Supplier<List<DiskView>> diskStatuses) {
     this.disks = disks;
     this.store = disks.first().store();
     this.trashBytes = trashBytes;
@@ -117,10 +117,7 @@ final class NodeStatus implements ServerStatus {
 
   @Override
   public List<String> deadDisks() {
-    return diskStatuses.get().stream()
-        .filter(DiskStatus::lacksCopies)
-        .map(DiskStatus::name)
-        .toList();
+    return diskStatuses.get().stream().filter(DiskView::lacksCopies).map(DiskView::name).toList();
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -159,7 +160,7 @@ final class DiskServer implements AutoCloseable {
     return mount;
   }
 
-  DiskStatus status(String disk) {
+  DiskView status(String disk) {
     return service.statuses().stream()
         .filter(its -> its.name().equals(disk))
         .findAny()

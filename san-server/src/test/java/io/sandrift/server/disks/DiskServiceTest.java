@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.HostingServer;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.catalog.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +44,7 @@ class DiskServiceTest {
     server.service.start(id -> List.of(), () -> false);
     mount = server.addDisk("d1");
     server.service.drain(DiskList.DATA_DIRECTORY);
-    awaitState(DiskList.DATA_DIRECTORY, DiskStatus.State.DRAINED);
+    awaitState(DiskList.DATA_DIRECTORY, DiskView.State.DRAINED);
   }
 
   @AfterEach
@@ -71,7 +73,7 @@ class DiskServiceTest {
   @Test
   void aMissingDiskWithAnOnlyCopyIsGivenUpOnlyWithConsent() throws Exception {
     Files.delete(DiskLabel.file(mount));
-    awaitState("d1", DiskStatus.State.MISSING);
+    awaitState("d1", DiskView.State.MISSING);
 
     assertThatThrownBy(() -> server.service.remove("d1", false))
         .isInstanceOf(DiskRefusal.class)
@@ -81,13 +83,13 @@ class DiskServiceTest {
     assertThat(AddedDisk.storeOf(mount)).isNotEmptyDirectory();
   }
 
-  private void awaitState(String disk, DiskStatus.State state) {
+  private void awaitState(String disk, DiskView.State state) {
     await()
         .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(server.status(disk).state())
                     .as("%s", server.status(disk))
-                    .isEqualTo(state));
+                    .isEqualTo(OpenEnum.of(state)));
   }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.api.disks.Drive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.sandrift.deploy.disks;
 
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
-import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.disk.DiskCalls;
 import io.sandrift.volume.cli.disk.ServerDisks;
@@ -86,7 +86,8 @@ final class DiskAddCommand implements Runnable {
               .post(
                   DiskCalls.DISKS,
                   DiskCalls.addition(paths, server, diskClass, format.refusesEncryption())
-                      .put("directory", isDirectory)));
+                      .put("directory", isDirectory),
+                  DisksView.class));
       return;
     }
     String checked = DiskCalls.checkedClass(diskClass);
@@ -99,7 +100,7 @@ final class DiskAddCommand implements Runnable {
               new DeviceAddition(disks, format, paths.stream().map(Path::toString).toList());
           ServerDisks own = disks.server(admin, server);
           addition.run(own, checked, List.of());
-          calls.printAdded(Json.MAPPER.valueToTree(Map.of("disks", own.list().values())));
+          calls.printAdded(own.answer());
         });
   }
 

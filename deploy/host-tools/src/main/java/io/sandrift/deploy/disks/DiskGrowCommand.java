@@ -1,14 +1,13 @@
 package io.sandrift.deploy.disks;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.deploy.devices.DiskGrowth;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.server.disks.DeviceStack;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
@@ -72,19 +71,18 @@ final class DiskGrowCommand implements Runnable {
 
   private void grow(LocalDisks disks, String serverName, String name)
       throws IOException, SetupException, SettingsException {
-    if (!disks.runs(serverName)
-        && DiskCalls.find(admin.connect().get(DiskCalls.DISKS), disk).isMissingNode()) {
+    if (!disks.runs(serverName) && DiskCalls.list(admin.connect()).value().find(disk).isEmpty()) {
       throw missing();
     }
     ServerDisks server = disks.server(admin, serverName);
-    JsonNode status = Optional.ofNullable(server.list().get(name)).orElseThrow(this::missing);
-    String state = status.path("state").asText();
-    if (List.of("missing", "hung", "failed").contains(state)) {
+    DiskView status = Optional.ofNullable(server.list().get(name)).orElseThrow(this::missing);
+    if (status.lacksCopies()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "disk %s is %s; 'sandrift disk list' says what to do first".formatted(disk, state));
+          "disk %s is %s; 'sandrift disk list' says what to do first"
+              .formatted(disk, status.state()));
     }
-    Path path = Path.of(status.path("path").asText());
+    Path path = Path.of(status.path());
     DeviceStack before = stackAt(path);
     if (!name.equals(ServerDisks.DATA_DIRECTORY) && !before.isMountedAt(path)) {
       throw new CommandFailure(
@@ -120,7 +118,7 @@ final class DiskGrowCommand implements Runnable {
   /** So that the next {@code disk list} doesn't advise this command again. */
   private static void awaitNoticed(ServerDisks server, String name) {
     long end = System.nanoTime() + NOTICE_TIMEOUT.toNanos();
-    while (server.list().getOrDefault(name, MissingNode.getInstance()).has("canGrowToBytes")
+    while (Optional.ofNullable(server.list().get(name)).map(DiskView::canGrowToBytes).isPresent()
         && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(PAUSE.toNanos());
     }

@@ -1,19 +1,22 @@
 package io.sandrift.deploy.disks;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
-import io.sandrift.load.json.Json;
-import io.sandrift.server.disks.DiskStatus;
-import io.sandrift.server.disks.drive.Drive;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.DisksView;
+import io.sandrift.volume.api.disks.Drive;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.disk.DiskCalls;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Removes a disk from its server through the admin API, and unmounts it if it is on this machine.
@@ -26,57 +29,55 @@ record DiskRemoval(
     return "if " + disk + " is dead, data that only it has are lost for good";
   }
 
-  JsonNode begin(boolean acceptsLoss) {
-    JsonNode answer =
+  Answer<DisksView> begin(boolean acceptsLoss) {
+    Answer<DisksView> answer =
         new DiskCalls(admin, client)
             .change(
                 disk,
                 "remove",
                 JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss));
-    answer
-        .path("lostVolumes")
+    Objects.requireNonNullElse(answer.value().lostVolumes(), List.<String>of())
         .forEach(
             volume ->
                 admin.note(
                     "Parts of volume '%s' are lost; see 'sandrift volume recover --help'."
-                        .formatted(volume.asText())));
+                        .formatted(volume)));
     return answer;
   }
 
   void run(boolean acceptsLoss) {
     DiskCalls calls = new DiskCalls(admin, client);
     List<String> name = DiskCalls.split(disk);
-    JsonNode all = client.get().get(DiskCalls.DISKS);
-    JsonNode found = DiskCalls.find(all, disk);
-    if (found.isMissingNode() && unmount(name.get(0), name.get(1))) {
+    Answer<DisksView> all = DiskCalls.list(client.get());
+    Optional<DiskView> found = all.value().find(disk);
+    if (found.isEmpty() && unmount(name.get(0), name.get(1))) {
       calls.print(all);
       admin.note(disk + " was removed before, and is unmounted now.");
       return;
     }
     begin(acceptsLoss);
-    calls.print(calls.awaitEnd(disk, "removing"));
-    String path = found.path("path").asText();
+    calls.print(calls.awaitEnd(disk, DiskView.State.REMOVING));
+    String path = found.map(DiskView::path).orElse("");
     admin.note(
         unmount(name.get(0), path)
             ? path + " is unmounted."
             : "On %s, run 'umount %s', and delete its line in /etc/fstab. If Sandrift has formatted it, repeat this command there as root instead."
                 .formatted(name.get(0), path));
-    DiskStatus status = Json.MAPPER.convertValue(found, DiskStatus.class);
-    status.drives().forEach(drive -> whatToPull(status.state(), drive).ifPresent(admin::note));
+    found.ifPresent(
+        was ->
+            was.drives().forEach(drive -> whatToPull(was.state(), drive).ifPresent(admin::note)));
   }
 
   /** Unless a drive is known to work, its successor may have its device name and slot by now. */
-  static Optional<String> whatToPull(DiskStatus.State state, Drive drive) {
-    return switch (state) {
-      case OK, DRAINING, DRAINED -> Optional.of("The drive to pull: " + drive + ".");
-      default ->
-          drive.serial().isEmpty()
-              ? Optional.empty()
-              : Optional.of(
-                  "If the drive with the serial number "
-                      + drive.serial()
-                      + " is still in, pull it.");
-    };
+  static Optional<String> whatToPull(OpenEnum<DiskView.State> state, Drive drive) {
+    if (Stream.of(DiskView.State.OK, DiskView.State.DRAINING, DiskView.State.DRAINED)
+        .anyMatch(state::is)) {
+      return Optional.of("The drive to pull: " + drive + ".");
+    }
+    return drive.serial().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "If the drive with the serial number " + drive.serial() + " is still in, pull it.");
   }
 
   /**

@@ -1,14 +1,12 @@
 package io.sandrift.deploy.disks;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.FormattedDisk;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
-import io.sandrift.load.json.Json;
-import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -80,7 +78,7 @@ final class DiskReplaceCommand implements Runnable {
     LocalDisks disks = new LocalDisks(local);
     DeviceAddition addition = new DeviceAddition(disks, format, List.of(device));
     ServerDisks server = disks.server(admin, name.get(0));
-    JsonNode old = server.list().get(name.get(1));
+    DiskView old = server.list().get(name.get(1));
     Device found = disks.scan.named(device);
     Optional<Path> mount =
         disks.files.disks().stream()
@@ -88,23 +86,23 @@ final class DiskReplaceCommand implements Runnable {
             .map(FormattedDisk::mount)
             .findFirst();
     if (old != null) {
-      if (mount.equals(Optional.of(Path.of(old.path("path").asText())))) {
+      if (mount.equals(Optional.of(Path.of(old.path())))) {
         throw new CommandFailure(
             ExitCode.CONFLICT, device + " is " + disk + " itself; name the new device");
       }
-      if (format.encrypts == null && old.at("/drives/0/encrypted").asBoolean()) {
+      if (format.encrypts == null && old.encrypts()) {
         format.encrypts = true;
       }
-      DiskStatus status = Json.MAPPER.convertValue(old, DiskStatus.class);
+
       addition.run(
           server,
-          diskClass == null ? status.diskClass() : DiskCalls.checkedClass(diskClass),
+          diskClass == null ? old.diskClass() : DiskCalls.checkedClass(diskClass),
           List.of(
               "%s, which is %s%s; %s"
                   .formatted(
                       disk,
-                      status.state(),
-                      status.whereabouts(),
+                      old.state(),
+                      old.whereabouts(),
                       acceptsLoss ? DiskRemoval.lossOf(disk) : "its copies are moved or rebuilt")));
     } else if (mount.filter(server.mounts()::contains).isEmpty()) {
       throw new CommandFailure(

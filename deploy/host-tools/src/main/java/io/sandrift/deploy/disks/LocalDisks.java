@@ -122,8 +122,8 @@ final class LocalDisks {
   /** The mount points of a server's disks, and those that their names stand for. */
   Set<Path> takenBy(ServerDisks server) {
     return server.list().values().stream()
-        .flatMap(disk -> Stream.of(disk.path("path"), disk.path("name")))
-        .map(each -> files.root().resolve(each.asText()))
+        .flatMap(disk -> Stream.of(disk.path(), disk.name()))
+        .map(each -> files.root().resolve(each))
         .collect(Collectors.toSet());
   }
 

@@ -2,11 +2,11 @@ package io.sandrift.deploy.disks;
 
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
-import io.sandrift.load.json.Json;
-import io.sandrift.server.disks.DiskDependents;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.disks.DiskList;
-import io.sandrift.server.disks.DiskStatus;
+import io.sandrift.volume.api.disks.DiskNeedsView;
+import io.sandrift.volume.api.disks.DiskNeedsView.Dependents;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.DiskCalls;
@@ -16,6 +16,7 @@ import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -26,8 +27,15 @@ import java.util.function.Function;
  * @param listed the disks of all servers
  * @param needs asks the cluster about a server
  */
-record WipeCheck(
-    String self, List<DiskStatus> listed, Function<String, DiskDependents.OfServer> needs) {
+record WipeCheck(String self, List<DiskView> listed, Function<String, DiskNeedsView> needs) {
+
+  /** The states in which a disk is known to be in its server's machine, or no longer needed. */
+  private static final Set<DiskView.State> PRESENT =
+      Set.of(
+          DiskView.State.OK,
+          DiskView.State.DRAINING,
+          DiskView.State.DRAINED,
+          DiskView.State.REMOVING);
 
   /** For {@code init} and {@code join}, which can't ask. Returns what the device holds. */
   static String withoutCluster(Device device, List<Inspection> inspections) {
@@ -48,19 +56,15 @@ record WipeCheck(
 
   /** Asks the server of this machine. */
   static WipeCheck of(ServerDisks server) {
-    List<DiskStatus> listed = new ArrayList<>();
-    server
-        .client()
-        .get(DiskCalls.DISKS)
-        .path("disks")
-        .forEach(disk -> listed.add(Json.MAPPER.convertValue(disk, DiskStatus.class)));
+    List<DiskView> listed = DiskCalls.list(server.client()).value().disks();
     return new WipeCheck(server.server(), listed, name -> ask(server, name));
   }
 
-  private static DiskDependents.OfServer ask(ServerDisks server, String name) {
-    return Json.MAPPER.convertValue(
-        server.client().get(DiskCalls.DISKS + "/needs?server=" + name),
-        DiskDependents.OfServer.class);
+  private static DiskNeedsView ask(ServerDisks server, String name) {
+    return server
+        .client()
+        .get(DiskCalls.DISKS + "/needs?server=" + name, DiskNeedsView.class)
+        .value();
   }
 
   /** Returns what the device holds. */
@@ -88,10 +92,10 @@ record WipeCheck(
 
   /** A data directory doesn't name its cluster, so the server's name decides. */
   private String requireGone(Device device, String server) {
-    DiskDependents.OfServer its = needs.apply(server);
+    DiskNeedsView its = needs.apply(server);
     boolean isKnown =
         its.running() || listed.stream().anyMatch(disk -> disk.server().equals(server));
-    for (DiskDependents disk : its.disks()) {
+    for (Dependents disk : its.disks()) {
       if (disk.name().equals(DiskList.DATA_DIRECTORY)
           && (its.removed()
               ? !disk.lastCopies().isEmpty()
@@ -104,8 +108,8 @@ record WipeCheck(
 
   private String requireUnneeded(Device device, DiskLabel label) {
     String server = label.server().value();
-    DiskDependents.OfServer its = needs.apply(server);
-    Optional<DiskDependents> disk =
+    DiskNeedsView its = needs.apply(server);
+    Optional<Dependents> disk =
         its.disks().stream().filter(each -> each.id().equals(label.id())).findAny();
     if (disk.isPresent() && (!its.removed() || !disk.get().lastCopies().isEmpty())) {
       throw refusal(
@@ -128,7 +132,7 @@ record WipeCheck(
 
   private void requireUnsuspected(Device device) {
     List<String> suspects = new ArrayList<>();
-    for (DiskStatus disk : listed) {
+    for (DiskView disk : listed) {
       if (mayBe(device, disk)) {
         needs.apply(disk.server()).disks().stream()
             .filter(each -> each.name().equals(disk.name()))
@@ -142,8 +146,9 @@ record WipeCheck(
   }
 
   /** Virtual disks often have no serial number, or the same one on each machine. */
-  private boolean mayBe(Device device, DiskStatus disk) {
-    boolean isAway = disk.lacksCopies() || disk.state() == DiskStatus.State.UNKNOWN;
+  private boolean mayBe(Device device, DiskView disk) {
+    // A state that only a later release knows may also mean that the disk is away.
+    boolean isAway = PRESENT.stream().noneMatch(disk.state()::is);
     List<String> serials = disk.drives().stream().map(drive -> drive.serial()).toList();
     if (!isAway && (!device.mayBeShared() || disk.server().equals(self))) {
       return false;
@@ -157,7 +162,7 @@ record WipeCheck(
                 .anyMatch(its -> its.contains(device.serial()) || device.serial().contains(its)));
   }
 
-  private static String described(String server, DiskDependents disk) {
+  private static String described(String server, Dependents disk) {
     return "the disk %s:%s".formatted(server, disk.name())
         + (disk.volumes().isEmpty() ? "" : ", with copies of " + Words.listed(disk.volumes()))
         + (disk.lastCopies().isEmpty()
@@ -165,7 +170,7 @@ record WipeCheck(
             : ", and the last copy of " + Words.listed(disk.lastCopies()));
   }
 
-  private static String advice(String server, DiskDependents.OfServer its, DiskDependents disk) {
+  private static String advice(String server, DiskNeedsView its, Dependents disk) {
     String otherwise =
         its.running()
             ? "run 'sandrift disk remove %s:%s'".formatted(server, disk.name())

@@ -2,15 +2,20 @@ package io.sandrift.deploy.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.deploy.devices.FakeDevices;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.disks.DiskDependents;
 import io.sandrift.server.disks.DiskLabel;
-import io.sandrift.server.disks.DiskStatus;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.disks.DiskNeedsView;
+import io.sandrift.volume.api.disks.DiskNeedsView.Dependents;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +24,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The device is in the machine of server a, and the catalog lists the disk b:d1. */
 class WipeCheckTest {
@@ -84,6 +90,33 @@ class WipeCheckTest {
         .isEqualTo(isRefused);
   }
 
+  @ParameterizedTest
+  @CsvSource({"missing, true", "unknown, true", "spun-down, true", "'', true", "ok, false"})
+  void aDiskInAStateThatIsNotKnownMayBeTheDevice(String state, boolean isRefused) {
+    List<Inspection> unlabelled =
+        List.of(new Inspection(Optional.empty(), false, true, Optional.empty()));
+    WipeCheck elsewhere = check("running", null, state, "S1");
+    WipeCheck ofItsServer = new WipeCheck("b", elsewhere.listed(), elsewhere.needs());
+
+    Throwable refusal =
+        catchThrowable(() -> ofItsServer.require(FakeDevices.withXfs("photos", "S1"), unlabelled));
+
+    assertThat(refusal instanceof CommandFailure).isEqualTo(isRefused);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"cluster", "running", "removed", "disks", "id", "name", "volumes", "lastCopies"})
+  void needsThatLackAFieldAreNotBelieved(String field) {
+    ObjectNode needs = AnswerJson.write(check("running", "db", "ok", "").needs().apply("b"));
+    assertThat(Answer.of(needs, DiskNeedsView.class).value().disks()).hasSize(2);
+
+    needs.findParent(field).remove(field);
+
+    assertThatThrownBy(() -> Answer.of(needs, DiskNeedsView.class))
+        .isInstanceOf(CommandFailure.class);
+  }
+
   @Test
   void withoutAClusterNoServersDiskIsErased() {
     assertThatThrownBy(
@@ -143,29 +176,31 @@ class WipeCheckTest {
   }
 
   private static WipeCheck check(String server, String lastCopy, String state, String serial) {
-    DiskStatus listed =
-        Json.MAPPER.convertValue(
-            Map.of(
-                "server",
-                "b",
-                "name",
-                "d1",
-                "state",
-                state,
-                "drives",
-                List.of(Map.of("serial", serial))),
-            DiskStatus.class);
-    DiskDependents need =
-        new DiskDependents(
+    DiskView listed =
+        Answer.of(
+                Json.MAPPER.valueToTree(
+                    Map.of(
+                        "server",
+                        "b",
+                        "name",
+                        "d1",
+                        "state",
+                        state,
+                        "drives",
+                        List.of(Map.of("serial", serial)))),
+                DiskView.class)
+            .value();
+    Dependents need =
+        new Dependents(
             LISTED, "d1", List.of("db", "log"), lastCopy == null ? List.of() : List.of(lastCopy));
-    DiskDependents first =
-        new DiskDependents(new UUID(0, 0), "data-dir", need.volumes(), need.lastCopies());
-    DiskDependents unused = new DiskDependents(first.id(), first.name(), List.of(), List.of());
+    Dependents first =
+        new Dependents(new UUID(0, 0), "data-dir", need.volumes(), need.lastCopies());
+    Dependents unused = new Dependents(first.id(), first.name(), List.of(), List.of());
     return new WipeCheck(
         "a",
         List.of(listed),
         name ->
-            new DiskDependents.OfServer(
+            new DiskNeedsView(
                 CLUSTER,
                 server.equals("running"),
                 server.equals("removed"),

@@ -1,10 +1,8 @@
 package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -20,8 +18,11 @@ import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskService;
-import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.DisksView;
+import io.sandrift.volume.api.disks.DisksView.ClassSpace;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DiskClass;
 import java.io.IOException;
@@ -57,7 +58,7 @@ public final class DisksResource implements AdminResource {
     this.status = status;
     this.peers = peers;
     this.disks = disks;
-    peers.serve(TOPIC, (from, question) -> answer(question));
+    peers.serve(TOPIC, (from, question) -> AnswerJson.write(answer(question)));
   }
 
   @Override
@@ -86,8 +87,7 @@ public final class DisksResource implements AdminResource {
         Problem.checked(
             422, () -> exchange.parameter("server").map(ServerId::new).orElse(status.self().id()));
     boolean isRunning = status.running().contains(server);
-    exchange.answer(
-        Json.MAPPER.valueToTree(disks.needsOf(server, isRunning, isRemoved.test(server))));
+    exchange.answer(disks.needsOf(server, isRunning, isRemoved.test(server)));
   }
 
   private void undrain(Exchange exchange) {
@@ -103,85 +103,53 @@ public final class DisksResource implements AdminResource {
    * The disks of these servers that are missing, hung or failed, in words. Waits for the servers.
    */
   public List<String> troubles(Collection<ServerId> servers) {
-    List<String> troubles = new ArrayList<>();
-    for (JsonNode view :
-        disks.ofAllServers().isEmpty() ? List.<JsonNode>of() : all().path("disks")) {
-      DiskStatus disk = Json.MAPPER.convertValue(view, DiskStatus.class);
-      if (disk.lacksCopies() && servers.contains(new ServerId(disk.server()))) {
-        troubles.add(disk.trouble());
-      }
+    if (disks.ofAllServers().isEmpty()) {
+      return List.of();
     }
-    return troubles;
+    return all().disks().stream()
+        .filter(disk -> disk.lacksCopies() && servers.contains(new ServerId(disk.server())))
+        .map(DiskView::trouble)
+        .toList();
   }
 
-  private JsonNode all() {
-    List<ServerId> running = status.running();
-    Map<String, JsonNode> byServer = new TreeMap<>();
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode all = answer.putArray("disks");
+  private DisksView all() {
     Map<ServerId, PeerQueries.Reply> replies =
-        peers.askAll(running, TOPIC, order("list"), UsageQuery.TIMEOUT);
+        peers.askAll(status.running(), TOPIC, order("list"), UsageQuery.TIMEOUT);
+    Map<String, List<DiskView>> byServer = new TreeMap<>();
     disks.ofAllServers().forEach((server, list) -> byServer.put(server, unknown(server, list)));
     byServer.keySet().removeIf(server -> isRemoved.test(new ServerId(server)));
     replies.forEach(
         (server, reply) -> {
           if (reply.view() != null) {
-            byServer.put(server.value(), reply.view().path("disks"));
+            byServer.put(
+                server.value(), GatheredReplies.read(reply.view(), DisksView.class).disks());
           }
         });
-    byServer.values().forEach(its -> its.forEach(all::add));
-    answer.putArray("classes").addAll(byClass(all));
-    return answer.set("missing", GatheredReplies.from(replies).missing());
+    List<DiskView> all = byServer.values().stream().flatMap(List::stream).toList();
+    return new DisksView(null, all, byClass(all), GatheredReplies.from(replies).missingServers());
   }
 
-  /**
-   * Sums up space by disk class. A disk that accepts no new copies contributes only its used space
-   * as capacity. Space held by the trash counts as free.
-   */
-  private static Collection<ObjectNode> byClass(JsonNode disks) {
-    Map<String, ObjectNode> sums = new TreeMap<>(DiskClass.FASTEST_FIRST);
-    for (JsonNode disk : disks) {
-      long used = Math.max(0, disk.path("usedBytes").asLong() - disk.path("trashBytes").asLong());
-      long capacity =
-          disk.path("state").asText().equals("ok") ? disk.path("capacityBytes").asLong() : used;
-      if (disk.has("diskClass") && capacity > 0) {
-        ObjectNode sum =
-            sums.computeIfAbsent(
-                disk.path("diskClass").asText(),
-                name -> JsonNodeFactory.instance.objectNode().put("diskClass", name));
-        sum.put("capacityBytes", sum.path("capacityBytes").asLong() + capacity)
-            .put("usedBytes", sum.path("usedBytes").asLong() + used);
+  private static List<ClassSpace> byClass(List<DiskView> disks) {
+    Map<String, ClassSpace> sums = new TreeMap<>(DiskClass.FASTEST_FIRST);
+    for (DiskView disk : disks) {
+      String name = disk.diskClass();
+      long used = Math.max(0, disk.usedBytes() - disk.trashBytes());
+      long capacity = disk.state().is(DiskView.State.OK) ? disk.capacityBytes() : used;
+      if (name != null && capacity > 0) {
+        ClassSpace sum = sums.getOrDefault(name, new ClassSpace(name, 0, 0));
+        sums.put(
+            name, new ClassSpace(name, sum.capacityBytes() + capacity, sum.usedBytes() + used));
       }
     }
-    return sums.values();
+    return List.copyOf(sums.values());
   }
 
-  private static JsonNode unknown(String server, DiskList list) {
-    return Json.MAPPER.valueToTree(
-        list.disks().stream()
-            .map(
-                disk ->
-                    new DiskStatus(
-                        server,
-                        disk.name(),
-                        disk.path(),
-                        DiskStatus.State.UNKNOWN,
-                        "its server doesn't answer",
-                        0,
-                        0,
-                        0,
-                        0,
-                        disk.diskClass(),
-                        0,
-                        null,
-                        disk.drives(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null))
-            .toList());
+  private static List<DiskView> unknown(String server, DiskList list) {
+    return list.disks().stream()
+        .map(
+            disk ->
+                DiskView.unknown(server, disk.name(), disk.path(), disk.diskClass(), disk.drives()))
+        .toList();
   }
 
   private void add(Exchange exchange) {
@@ -243,8 +211,7 @@ public final class DisksResource implements AdminResource {
                         + "' is running; 'sandrift server list' shows them"));
   }
 
-  private JsonNode answer(JsonNode order) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+  private DisksView answer(JsonNode order) {
     String name = order.path("name").asText();
     if (order.has("name") && !disks.has(name)) {
       throw new Problem(
@@ -252,6 +219,7 @@ public final class DisksResource implements AdminResource {
           "there is no disk '%s:%s'; 'sandrift disk list' shows them"
               .formatted(status.self().id(), Exchange.shortened(name)));
     }
+    List<String> lostVolumes = null;
     try {
       switch (order.path("action").asText()) {
         case "add" -> {
@@ -267,9 +235,10 @@ public final class DisksResource implements AdminResource {
         case "drain" -> disks.drain(name);
         case "undrain" -> disks.undrain(name, order.path("allowPlain").asBoolean());
         case "remove" ->
-            answer.set(
-                "lostVolumes",
-                Views.names(disks.remove(name, order.path("acceptLoss").asBoolean())));
+            lostVolumes =
+                disks.remove(name, order.path("acceptLoss").asBoolean()).stream()
+                    .map(Object::toString)
+                    .toList();
         default -> {}
       }
     } catch (DiskRefusal | StoreException e) {
@@ -279,7 +248,7 @@ public final class DisksResource implements AdminResource {
     } catch (CatalogException e) {
       throw Problem.of(e);
     }
-    return answer.set("disks", Json.MAPPER.valueToTree(disks.statuses()));
+    return new DisksView(lostVolumes, disks.statuses(), null, null);
   }
 
   private static Problem refused(String why) {

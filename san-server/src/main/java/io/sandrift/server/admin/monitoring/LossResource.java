@@ -14,8 +14,8 @@ import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskService;
-import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.replication.disks.DiskClasses;
+import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
@@ -183,8 +183,8 @@ public final class LossResource implements AdminResource {
   private JsonNode contents(String name) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     ArrayNode others = view.putArray("otherDisks");
-    for (DiskStatus disk : disks.statuses()) {
-      if (!disk.name().equals(name) && disk.state() == DiskStatus.State.OK) {
+    for (DiskView disk : disks.statuses()) {
+      if (!disk.name().equals(name) && disk.state().is(DiskView.State.OK)) {
         others
             .addObject()
             .put("capacityBytes", disk.capacityBytes())
@@ -192,8 +192,7 @@ public final class LossResource implements AdminResource {
       } else if (disk.name().equals(name)) {
         long used = disk.fullness().usedBytes();
         view.put("usedBytes", used)
-            .put(
-                "capacityBytes", disk.state() == DiskStatus.State.OK ? disk.capacityBytes() : used);
+            .put("capacityBytes", disk.state().is(DiskView.State.OK) ? disk.capacityBytes() : used);
         ObjectNode partitions = view.putObject("partitions");
         for (LineageSpec lineage : LineageSpec.allOf(catalogCache.volumes())) {
           disks.sharesOf(lineage.id()).stream()

@@ -2,6 +2,7 @@ package io.sandrift.server.disks.drive;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.disks.Drive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.sandrift.server.disks.drive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.volume.api.disks.Drive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

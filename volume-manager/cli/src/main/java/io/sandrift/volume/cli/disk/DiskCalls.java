@@ -3,26 +3,27 @@ package io.sandrift.volume.cli.disk;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +49,9 @@ public final class DiskCalls {
     this.server = server;
   }
 
-  public JsonNode change(String disk, String action, JsonNode body) {
+  public Answer<DisksView> change(String disk, String action, JsonNode body) {
     String path = pathOf(disk, action);
-    return server.get().post(path, body);
+    return server.get().post(path, body, DisksView.class);
   }
 
   static String pathOf(String disk, String action) {
@@ -94,30 +95,28 @@ public final class DiskCalls {
   }
 
   /** Prints progress while a disk is in a state, and returns the list of disks after it. */
-  public JsonNode awaitEnd(String name, String state) {
+  public Answer<DisksView> awaitEnd(String name, DiskView.State state) {
     AdminClient client = server.get();
     String told = "";
     long progressAt = System.nanoTime();
     while (true) {
-      JsonNode answer = client.get(DISKS);
-      JsonNode disk = find(answer, name);
-      String now = disk.path("state").asText();
-      if (disk.isMissingNode() || now.equals("drained")) {
+      Answer<DisksView> answer = list(client);
+      DiskView disk = answer.value().find(name).orElse(null);
+      if (disk == null || disk.state().is(DiskView.State.DRAINED)) {
         return answer;
       }
-      String advice = ControlCharacters.escapeLine(disk.path("advice").asText());
-      if (!now.equals(state)) {
+      String advice = ControlCharacters.escapeLine(disk.advice());
+      if (!disk.state().is(state)) {
         throw new CommandFailure(
             ExitCode.FAILURE,
-            "disk %s is %s now%s".formatted(name, now, advice.isEmpty() ? "" : ": " + advice));
+            "disk %s is %s now%s"
+                .formatted(name, disk.state(), advice.isEmpty() ? "" : ": " + advice));
       }
       String line =
           "%s: %s of %s left"
               .formatted(
-                  state,
-                  new ByteSize(disk.path("usedBytes").asLong()),
-                  Words.counted(disk.path("volumes").asInt(), "volume"));
-      if (disk.path("volumes").asInt() == 0) {
+                  state, new ByteSize(disk.usedBytes()), Words.counted(disk.volumes(), "volume"));
+      if (disk.volumes() == 0) {
         line = state + ": no copies are left to move";
       }
       if (!line.equals(told) || advice.isEmpty()) {
@@ -136,116 +135,37 @@ public final class DiskCalls {
     }
   }
 
-  public static JsonNode find(JsonNode answer, String name) {
-    for (JsonNode disk : answer.path("disks")) {
-      if (name.equals(disk.path("server").asText() + ":" + disk.path("name").asText())) {
-        return disk;
-      }
-    }
-    return MissingNode.getInstance();
+  public static Answer<DisksView> list(AdminClient client) {
+    return client.get(DISKS, DisksView.class);
   }
 
   /** Prints the disks of the server that has got more. */
-  public void printAdded(JsonNode answer) {
+  public void printAdded(Answer<DisksView> answer) {
     print(answer);
-    String first = answer.at("/disks/0/server").asText() + ":" + ServerDisks.DATA_DIRECTORY;
-    noteOf(find(answer, first)).ifPresent(admin.err()::println);
+    answer.value().disks().stream()
+        .filter(disk -> disk.name().equals(ServerDisks.DATA_DIRECTORY))
+        .findFirst()
+        .flatMap(DiskCalls::noteOf)
+        .ifPresent(admin.err()::println);
     admin.err().flush();
   }
 
   /** Present if a data directory still takes copies beside added disks. */
-  public static Optional<String> noteOf(@Nullable JsonNode dataDirectory) {
+  public static Optional<String> noteOf(@Nullable DiskView dataDirectory) {
     return Optional.ofNullable(dataDirectory)
-        .filter(disk -> disk.path("state").asText().equals("ok"))
+        .filter(disk -> disk.state().is(DiskView.State.OK))
         .map(
             disk ->
                 "Note: the data directory takes copies too. If it is on the system disk, run 'sandrift disk drain %s:data-dir'."
-                    .formatted(disk.path("server").asText()));
+                    .formatted(disk.server()));
   }
 
-  public void print(JsonNode answer) {
-    admin.print(answer, () -> table(answer));
-    answer.findValuesAsText("slow").forEach(admin::note);
-    answer.path("missing").forEach(absent -> admin.note(absent.path("reason").asText()));
-  }
-
-  private static TextTable table(JsonNode answer) {
-    TextTable table =
-        TextTable.headed(
-                "SERVER", "DISK", "SIZE", "USED", "CLASS", "DELAY", "DEVICE", "PATH", "SERIAL",
-                "SLOT", "MODEL", "SMART", "STATE")
-            .onlyIfWide("PATH", "SERIAL", "SLOT", "MODEL", "SMART");
-    for (JsonNode disk : answer.path("disks")) {
-      table.row(
-          disk.path("server").asText(),
-          disk.path("name").asText(),
-          size(disk),
-          used(disk),
-          disk.path("diskClass").asText("-"),
-          disk.path("waitMillis").asDouble() > 0 ? disk.path("waitMillis").asText() + "ms" : "-",
-          ofDrives(disk, "device") + (disk.at("/drives/0/encrypted").asBoolean() ? "+luks" : ""),
-          disk.path("path").asText().isEmpty() ? "-" : disk.path("path").asText(),
-          ofDrives(disk, "serial"),
-          ofDrives(disk, "slot"),
-          ofDrives(disk, "model"),
-          disk.has("smartAgeSeconds")
-              ? Words.rounded(Duration.ofSeconds(disk.path("smartAgeSeconds").asLong())) + " ago"
-              : "unknown",
-          state(disk));
+  public void print(Answer<DisksView> answer) {
+    admin.print(answer, DiskTable::of);
+    DisksView all = answer.value();
+    all.disks().stream().map(DiskView::slow).filter(Objects::nonNull).forEach(admin::note);
+    if (all.missing() != null) {
+      all.missing().forEach(absent -> admin.note(absent.reason()));
     }
-    if (answer.path("classes").size() > 1) {
-      for (JsonNode sum : answer.path("classes")) {
-        table.row(
-            "(all)",
-            "-",
-            size(sum),
-            used(sum),
-            sum.path("diskClass").asText(),
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-",
-            "-");
-      }
-    }
-    return table;
-  }
-
-  private static String ofDrives(JsonNode disk, String field) {
-    List<String> values = disk.path("drives").findValuesAsText(field);
-    return values.stream().allMatch(String::isEmpty) ? "-" : String.join(",", values);
-  }
-
-  private static String state(JsonNode disk) {
-    String state = disk.path("full").asBoolean() ? "full" : disk.path("state").asText();
-    if (disk.has("failing")) {
-      state = state.equals("ok") ? "failing" : state + ", failing";
-    }
-    String why =
-        Stream.of("failing", "worn", "hot", "advice")
-            .map(field -> disk.path(field).asText())
-            .filter(text -> !text.isEmpty())
-            .collect(Collectors.joining("; "));
-    return state
-        + (disk.has("slow") ? ", slow" : "")
-        + (disk.has("worn") ? ", worn" : "")
-        + (disk.has("hot") ? ", hot" : "")
-        + (disk.has("plain") && !state.startsWith("drained") ? ", unencrypted" : "")
-        + (why.isEmpty() ? "" : ": " + why);
-  }
-
-  private static String size(JsonNode space) {
-    long capacity = space.path("capacityBytes").asLong();
-    return capacity == 0 ? "-" : new ByteSize(capacity).toString();
-  }
-
-  private static String used(JsonNode space) {
-    long capacity = space.path("capacityBytes").asLong();
-    return capacity == 0
-        ? "-"
-        : Math.round(100.0 * space.path("usedBytes").asLong() / capacity) + "%";
   }
 }

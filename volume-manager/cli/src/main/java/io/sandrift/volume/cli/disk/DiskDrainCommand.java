@@ -1,8 +1,10 @@
 package io.sandrift.volume.cli.disk;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +40,7 @@ final class DiskDrainCommand implements Runnable {
   @Override
   public void run() {
     DiskCalls calls = new DiskCalls(admin);
-    JsonNode answer = calls.change(disk, "drain", JsonNodeFactory.instance.objectNode());
-    calls.print(isDetached ? answer : calls.awaitEnd(disk, "draining"));
+    Answer<DisksView> answer = calls.change(disk, "drain", JsonNodeFactory.instance.objectNode());
+    calls.print(isDetached ? answer : calls.awaitEnd(disk, DiskView.State.DRAINING));
   }
 }

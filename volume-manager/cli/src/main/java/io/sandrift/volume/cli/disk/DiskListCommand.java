@@ -27,6 +27,6 @@ final class DiskListCommand implements Runnable {
 
   @Override
   public void run() {
-    new DiskCalls(admin).print(admin.connect().get(DiskCalls.DISKS));
+    new DiskCalls(admin).print(DiskCalls.list(admin.connect()));
   }
 }

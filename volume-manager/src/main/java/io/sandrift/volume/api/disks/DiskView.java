@@ -1,14 +1,10 @@
-package io.sandrift.server.disks;
+package io.sandrift.volume.api.disks;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonValue;
-import io.sandrift.server.disks.drive.Drive;
+import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.space.Fullness;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param smartAgeSeconds the age of its drives' oldest report; null if one has none
  * @param plain null unless it lacks the encryption that the cluster has
  * @param canGrowToBytes the space of its device; null unless its file system is clearly smaller
+ * @param full whether it is in use, but too full for new data
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
-public record DiskStatus(
+public record DiskView(
     String server,
     String name,
     String path,
-    State state,
+    OpenEnum<State> state,
     String advice,
     long capacityBytes,
     long usedBytes,
@@ -48,10 +44,11 @@ public record DiskStatus(
     @Nullable String worn,
     @Nullable String hot,
     @Nullable Long smartAgeSeconds,
-    @Nullable Plain plain,
-    @Nullable Long canGrowToBytes) {
-  public DiskStatus {
-    drives = List.copyOf(Objects.requireNonNullElse(drives, List.of()));
+    @Nullable OpenEnum<Plain> plain,
+    @Nullable Long canGrowToBytes,
+    boolean full) {
+  public DiskView {
+    drives = List.copyOf(drives);
   }
 
   public enum State {
@@ -65,7 +62,6 @@ public record DiskStatus(
     /** Its server doesn't answer. */
     UNKNOWN;
 
-    @JsonValue
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -74,24 +70,58 @@ public record DiskStatus(
 
   /** Whether an administrator has agreed that a disk isn't encrypted. */
   public enum Plain {
-    @JsonProperty("allowed")
     ALLOWED,
-    @JsonProperty("unwanted")
-    UNWANTED
+    UNWANTED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** A disk whose server doesn't answer, with what the catalog knows of it. */
+  public static DiskView unknown(
+      String server, String name, String path, @Nullable String diskClass, List<Drive> drives) {
+    return new DiskView(
+        server,
+        name,
+        path,
+        OpenEnum.of(State.UNKNOWN),
+        "its server doesn't answer",
+        0,
+        0,
+        0,
+        0,
+        diskClass,
+        0,
+        null,
+        drives,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        false);
+  }
+
+  /** The disk as commands name it: {@code SERVER:DISK}. */
+  public String fullName() {
+    return server + ":" + name;
   }
 
   /** Whether its copies can't be used. */
   public boolean lacksCopies() {
-    return state == State.MISSING || state == State.HUNG || state == State.FAILED;
+    return state.is(State.MISSING) || state.is(State.HUNG) || state.is(State.FAILED);
   }
 
   public Fullness fullness() {
     return new Fullness(capacityBytes, usedBytes, trashBytes);
   }
 
-  @JsonProperty
-  public boolean full() {
-    return state == State.OK && fullness().isAbove(Fullness.Level.FULL);
+  /** Whether its first drive is known to be encrypted. */
+  public boolean encrypts() {
+    return !drives.isEmpty() && drives.get(0).encrypted();
   }
 
   /** The end of a message about it, which says what to pull; empty if that isn't known. */
@@ -102,10 +132,10 @@ public record DiskStatus(
             .map(Drive::toString)
             .collect(
                 Collectors.joining(
-                    "; ", " [" + name + (state == State.MISSING ? " was " : " is "), "]"));
+                    "; ", " [" + name + (state.is(State.MISSING) ? " was " : " is "), "]"));
   }
 
-  static String growthAdvice(String server, String disk, long deviceBytes) {
+  public static String growthAdvice(String server, String disk, long deviceBytes) {
     return "it can grow to about %s; run 'sandrift disk grow %s:%s' on its machine"
         .formatted(new ByteSize(deviceBytes), server, disk);
   }

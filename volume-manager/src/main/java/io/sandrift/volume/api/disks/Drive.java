@@ -1,10 +1,10 @@
-package io.sandrift.server.disks.drive;
+package io.sandrift.volume.api.disks;
 
 import java.util.List;
 
 /**
  * Identifies a physical drive, so that an operator can pull the right one. A field is empty if
- * Linux doesn't report it.
+ * Linux doesn't report it. The catalog also stores this record, in each server's list of disks.
  *
  * @param slot the enclosure's or PCI slot, or else the port as in {@code /dev/disk/by-path}
  * @param encrypted whether dm-crypt lies between it and the file system
