@@ -1,9 +1,7 @@
 package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
@@ -16,13 +14,22 @@ import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.replication.repair.ComparisonReport;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DamageReport;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.store.scrub.ScrubProgress;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.scrub.ScrubView;
+import io.sandrift.volume.api.scrub.ServerScrubView;
+import io.sandrift.volume.api.scrub.ServerScrubView.Comparison;
+import io.sandrift.volume.api.scrub.ServerScrubView.Damage;
+import io.sandrift.volume.api.scrub.ServerScrubView.Difference;
+import io.sandrift.volume.api.scrub.ServerScrubView.State;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -54,7 +61,7 @@ public final class ScrubResource implements AdminResource {
     this.scrubber = scrubber;
     this.damage = damage;
     this.comparer = comparer;
-    peers.serve(TOPIC, (from, question) -> answer(question));
+    peers.serve(TOPIC, (from, question) -> AnswerJson.write(answer(question)));
   }
 
   @Override
@@ -89,7 +96,7 @@ public final class ScrubResource implements AdminResource {
   /**
    * @param server empty for all
    */
-  private JsonNode ask(String server, JsonNode question) {
+  private ScrubView ask(String server, JsonNode question) {
     List<Member> members =
         status.members().stream()
             .filter(member -> server.isEmpty() || member.id().value().equals(server))
@@ -101,12 +108,10 @@ public final class ScrubResource implements AdminResource {
     List<ServerId> asked = members.stream().map(Member::id).toList();
     GatheredReplies all =
         GatheredReplies.from(peers.askAll(asked, TOPIC, question, UsageQuery.TIMEOUT));
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer.putArray("servers").addAll(all.views());
-    return answer.set("missing", all.missing());
+    return new ScrubView(all.views(ServerScrubView.class), all.missingServers());
   }
 
-  private JsonNode answer(JsonNode question) {
+  private ServerScrubView answer(JsonNode question) {
     if (question.path("begin").asBoolean()) {
       if (question.path("keepPrimary").asBoolean()) {
         comparer.keepPrimaryOnce();
@@ -117,52 +122,46 @@ public final class ScrubResource implements AdminResource {
     ScrubProgress progress = scrubber.progress();
     boolean isComparing = comparer.isRunning();
     DamageReport report = damage.get();
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("server", status.self().id().value())
-            .put(
-                "state",
-                progress.isRunning()
-                    ? "running"
-                    : isComparing ? "comparing" : report.isRepairing() ? "mending" : "idle")
-            .put("doneBytes", progress.doneBytes())
-            .put("totalBytes", progress.totalBytes())
-            .put("bytesPerSecond", progress.bytesPerSecond())
-            .put("foundBlocks", report.foundBlocks())
-            .put("damagedBlocks", report.damagedBlocks());
-    if (progress.ended() != null) {
-      view.put("lastEnded", progress.ended().truncatedTo(ChronoUnit.SECONDS).toString());
-    }
-    ArrayNode ranges = view.putArray("damage");
-    for (DamageReport.Loss loss : report.losses()) {
-      ranges
-          .addObject()
-          .put("offset", loss.offset())
-          .put("length", loss.length())
-          .set("names", Views.names(loss.names()));
-    }
-    view.set("comparison", view(comparer.report()));
-    return view;
+    State state =
+        progress.isRunning()
+            ? State.RUNNING
+            : isComparing ? State.COMPARING : report.isRepairing() ? State.MENDING : State.IDLE;
+    Instant lastEnded =
+        progress.ended() == null ? null : progress.ended().truncatedTo(ChronoUnit.SECONDS);
+    List<Damage> ranges =
+        report.losses().stream()
+            .map(loss -> new Damage(loss.offset(), loss.length(), texts(loss.names())))
+            .toList();
+    return new ServerScrubView(
+        status.self().id().value(),
+        OpenEnum.of(state),
+        progress.doneBytes(),
+        progress.totalBytes(),
+        progress.bytesPerSecond(),
+        report.foundBlocks(),
+        report.damagedBlocks(),
+        lastEnded,
+        ranges,
+        view(comparer.report()));
   }
 
-  private static ObjectNode view(ComparisonReport report) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("differingBytes", report.differingBytes())
-            .put("unrepairedBytes", report.unrepairedBytes())
-            .put("skippedPartitions", report.skippedPartitions());
-    ArrayNode ranges = view.putArray("ranges");
-    for (ComparisonReport.Differing range : report.ranges()) {
-      ranges
-          .addObject()
-          .put("copyAt", range.server().value())
-          .put("offset", range.offset())
-          .put("length", range.length())
-          .put("repaired", range.isRepaired())
-          .set("names", Views.names(range.names()));
-    }
-    return view;
+  private static Comparison view(ComparisonReport report) {
+    List<Difference> ranges =
+        report.ranges().stream()
+            .map(
+                range ->
+                    new Difference(
+                        range.server().value(),
+                        range.offset(),
+                        range.length(),
+                        range.isRepaired(),
+                        texts(range.names())))
+            .toList();
+    return new Comparison(
+        report.differingBytes(), report.unrepairedBytes(), report.skippedPartitions(), ranges);
+  }
+
+  private static List<String> texts(Collection<?> names) {
+    return names.stream().map(Object::toString).toList();
   }
 }

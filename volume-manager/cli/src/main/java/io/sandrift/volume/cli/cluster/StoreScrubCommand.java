@@ -1,25 +1,31 @@
 package io.sandrift.volume.cli.cluster;
 
-import static io.sandrift.volume.cli.Cells.listed;
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.scrub.ScrubView;
+import io.sandrift.volume.api.scrub.ServerScrubView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.ControlCharacters;
+import io.sandrift.volume.text.Words;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,16 +95,16 @@ final class StoreScrubCommand implements Runnable {
               + (keepsPrimary ? "--keep-primary" : "--rate"));
     }
     AdminClient client = admin.connect();
-    JsonNode first = onlyShows ? fetchStatus(client) : begin(client);
-    JsonNode scrub = onlyShows || isImpatient ? first : awaitEnd(client, first);
-    admin.print(scrub, () -> servers(scrub));
+    Answer<ScrubView> first = onlyShows ? fetchStatus(client) : begin(client);
+    Answer<ScrubView> last = onlyShows || isImpatient ? first : awaitEnd(client, first);
+    ScrubView scrub = last.value();
+    admin.print(last, StoreScrubCommand::servers);
     if (admin.isTable()) {
       admin.section(damage(scrub));
       admin.section(differences(scrub));
     }
-    requireAllAnswers(first, scrub);
-    if (!isImpatient
-        && scrub.findValues("damagedBlocks").stream().anyMatch(count -> count.asLong() > 0)) {
+    requireAllAnswers(first.value(), scrub);
+    if (!isImpatient && scrub.servers().stream().anyMatch(each -> each.damagedBlocks() > 0)) {
       throw new CommandFailure(
           ExitCode.FAILURE,
           "no other copy could repair these blocks; check the disk, and write them anew or restore them from a backup");
@@ -108,42 +114,41 @@ final class StoreScrubCommand implements Runnable {
     }
   }
 
-  private void requireEqualCopies(JsonNode scrub) {
-    if (sum(scrub, "unrepairedBytes") > 0) {
+  private void requireEqualCopies(ScrubView scrub) {
+    if (scrub.servers().stream().anyMatch(each -> each.comparison().unrepairedBytes() > 0)) {
       throw new CommandFailure(
           ExitCode.FAILURE,
           "some copies still differ; check these data, then write them anew or add --keep-primary");
     }
-    if (sum(scrub, "skippedPartitions") > 0 && !onlyShows) {
+    if (scrub.servers().stream().anyMatch(each -> each.comparison().skippedPartitions() > 0)
+        && !onlyShows) {
       throw new CommandFailure(
           ExitCode.FAILURE,
           "some copies couldn't be compared; scrub again when all their servers answer and run this version");
     }
   }
 
-  private static long sum(JsonNode scrub, String field) {
-    return scrub.findValues(field).stream().mapToLong(JsonNode::asLong).sum();
-  }
-
-  private JsonNode begin(AdminClient client) {
+  private Answer<ScrubView> begin(AdminClient client) {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("server", server);
     if (keepsPrimary) {
       body.put("keepPrimary", true);
     }
-    return client.post(PATH, rate == null ? body : body.put("bytesPerSecond", rate.bytes()));
+    return client.post(
+        PATH, rate == null ? body : body.put("bytesPerSecond", rate.bytes()), ScrubView.class);
   }
 
-  private JsonNode fetchStatus(AdminClient client) {
-    return client.get(server.isEmpty() ? PATH : PATH + "?server=" + ApiPaths.encoded(server));
+  private Answer<ScrubView> fetchStatus(AdminClient client) {
+    return client.get(
+        server.isEmpty() ? PATH : PATH + "?server=" + ApiPaths.encoded(server), ScrubView.class);
   }
 
-  private JsonNode awaitEnd(AdminClient client, JsonNode first) {
+  private Answer<ScrubView> awaitEnd(AdminClient client, Answer<ScrubView> first) {
     String told = "";
-    for (JsonNode scrub = first; ; scrub = fetchStatus(client)) {
+    for (Answer<ScrubView> scrub = first; ; scrub = fetchStatus(client)) {
       StringJoiner busy = new StringJoiner(", ");
-      for (JsonNode each : scrub.path("servers")) {
-        if (!each.path("state").asText().equals("idle")) {
-          busy.add(each.path("server").asText() + ": " + state(each));
+      for (ServerScrubView each : scrub.value().servers()) {
+        if (!each.state().is(ServerScrubView.State.IDLE)) {
+          busy.add(each.server() + ": " + state(each));
         }
       }
       if (busy.length() == 0) {
@@ -157,11 +162,12 @@ final class StoreScrubCommand implements Runnable {
     }
   }
 
-  private static void requireAllAnswers(JsonNode first, JsonNode last) {
-    Set<String> reasons = new LinkedHashSet<>(first.path("missing").findValuesAsText("reason"));
-    reasons.addAll(last.path("missing").findValuesAsText("reason"));
-    for (String began : first.findValuesAsText("server")) {
-      if (!last.findValuesAsText("server").contains(began)) {
+  private static void requireAllAnswers(ScrubView first, ScrubView last) {
+    Set<String> reasons = new LinkedHashSet<>();
+    first.missing().forEach(absent -> reasons.add(absent.reason()));
+    last.missing().forEach(absent -> reasons.add(absent.reason()));
+    for (String began : asked(first)) {
+      if (!asked(last).contains(began)) {
         reasons.add("server " + began + " has stopped; its scrub continues when it is back");
       }
     }
@@ -171,55 +177,62 @@ final class StoreScrubCommand implements Runnable {
     }
   }
 
-  private static String state(JsonNode server) {
-    String state = server.path("state").asText();
-    long percent =
-        100 * server.path("doneBytes").asLong() / Math.max(1, server.path("totalBytes").asLong());
-    return state.equals("running") ? state + " (" + percent + " %)" : state;
+  /** The servers that were running, whether or not they have answered. */
+  private static List<String> asked(ScrubView scrub) {
+    return Stream.concat(
+            scrub.servers().stream().map(ServerScrubView::server),
+            scrub.missing().stream().map(MissingServer::server))
+        .toList();
   }
 
-  private static TextTable servers(JsonNode scrub) {
+  private static String state(ServerScrubView server) {
+    long percent = 100 * server.doneBytes() / Math.max(1, server.totalBytes());
+    return server.state()
+        + (server.state().is(ServerScrubView.State.RUNNING) ? " (" + percent + " %)" : "");
+  }
+
+  private static TextTable servers(ScrubView scrub) {
     TextTable table =
         TextTable.headed(
             "SERVER", "STATE", "SIZE", "FOUND", "STILL DAMAGED", "LAST COMPLETE", "DIFFERED");
-    for (JsonNode server : scrub.path("servers")) {
+    for (ServerScrubView server : scrub.servers()) {
       table.row(
-          server.path("server").asText(),
+          server.server(),
           state(server),
-          size(server, "totalBytes"),
-          server.path("foundBlocks").asText(),
-          server.path("damagedBlocks").asText(),
-          server.path("lastEnded").asText("never"),
-          new ByteSize(server.at("/comparison/differingBytes").asLong()).toString());
+          size(server.totalBytes()),
+          Long.toString(server.foundBlocks()),
+          Long.toString(server.damagedBlocks()),
+          Objects.toString(server.lastEnded(), "never"),
+          size(server.comparison().differingBytes()));
     }
     return table;
   }
 
-  private static TextTable damage(JsonNode scrub) {
+  private static TextTable damage(ScrubView scrub) {
     TextTable table = TextTable.headed("SERVER", "OFFSET", "LENGTH", "DAMAGED IN");
-    for (JsonNode server : scrub.path("servers")) {
-      for (JsonNode range : server.path("damage")) {
+    for (ServerScrubView server : scrub.servers()) {
+      for (ServerScrubView.Damage range : server.damage()) {
         table.row(
-            server.path("server").asText(),
-            range.path("offset").asText(),
-            range.path("length").asText(),
-            listed(range.path("names")));
+            server.server(),
+            Long.toString(range.offset()),
+            Long.toString(range.length()),
+            Words.listed(range.names()));
       }
     }
     return table;
   }
 
-  private static TextTable differences(JsonNode scrub) {
+  private static TextTable differences(ScrubView scrub) {
     TextTable table = TextTable.headed("COPY AT", "OFFSET", "LENGTH", "REPAIRED", "DIFFERED IN");
-    Set<JsonNode> ranges = new LinkedHashSet<>();
-    scrub.path("servers").forEach(server -> server.at("/comparison/ranges").forEach(ranges::add));
-    for (JsonNode range : ranges) {
+    Set<ServerScrubView.Difference> ranges = new LinkedHashSet<>();
+    scrub.servers().forEach(server -> ranges.addAll(server.comparison().ranges()));
+    for (ServerScrubView.Difference range : ranges) {
       table.row(
-          range.path("copyAt").asText(),
-          range.path("offset").asText(),
-          range.path("length").asText(),
-          range.path("repaired").asBoolean() ? "yes" : "no",
-          listed(range.path("names")));
+          range.copyAt(),
+          Long.toString(range.offset()),
+          Long.toString(range.length()),
+          range.repaired() ? "yes" : "no",
+          Words.listed(range.names()));
     }
     return table;
   }
