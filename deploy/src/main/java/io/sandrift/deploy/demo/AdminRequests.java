@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.balance.BalanceView;
+import io.sandrift.volume.api.balance.PlannerView;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.catalog.VolumeName;
@@ -19,7 +21,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -89,15 +90,15 @@ record AdminRequests(HostPort admin) {
   /** The planner's decisions in words, the oldest first. */
   List<String> decisions() throws IOException {
     List<String> lines = new ArrayList<>();
-    for (JsonNode each : get("/v1/balance").path("decisions")) {
+    for (PlannerView.DecisionRow each : planner().decisions()) {
       lines.add(
           0,
           "%tT the planner %s: %s (%s)"
               .formatted(
-                  Instant.parse(each.path("at").asText()).toEpochMilli(),
-                  each.path("advice").asBoolean() ? "advises" : "decides",
-                  each.path("action").asText(),
-                  each.path("reason").asText()));
+                  each.at().toEpochMilli(),
+                  each.advice() ? "advises" : "decides",
+                  each.action(),
+                  each.reason()));
     }
     return lines;
   }
@@ -113,7 +114,11 @@ record AdminRequests(HostPort admin) {
   }
 
   boolean isMovingData() throws IOException {
-    return !get("/v1/balance").path("moves").isEmpty();
+    return !planner().moves().isEmpty();
+  }
+
+  private PlannerView planner() throws IOException {
+    return AnswerJson.read(get("/v1/balance"), BalanceView.class).planner();
   }
 
   /** The servers that are saturated or impaired, in words. */

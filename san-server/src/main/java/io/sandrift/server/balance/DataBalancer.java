@@ -11,6 +11,8 @@ import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repartition.PlannerMoves;
 import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.balance.PlannerView;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
@@ -55,8 +57,8 @@ public final class DataBalancer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(DataBalancer.class);
 
-  private static final Topic<Boolean, BalanceStatus> STATUS =
-      Topic.json("balance.status", Boolean.class, BalanceStatus.class);
+  private static final Topic<Boolean, PlannerView> STATUS =
+      Topic.json("balance.status", Boolean.class, PlannerView.class);
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
@@ -153,18 +155,18 @@ public final class DataBalancer implements AutoCloseable {
   }
 
   /** Asks the master. Without its answer, gives only what ZooKeeper has. Blocks. */
-  public BalanceStatus status() {
+  public PlannerView status() {
     ServerId master = master().orElse(self);
-    BalanceStatus own =
+    PlannerView own =
         ownStatus(
             master,
             new LastRun("its master " + master + " doesn't answer", List.of(), PlannerOrders.NONE));
-    BalanceStatus its =
+    PlannerView its =
         calls.ask(master, STATUS, true, RPC_TIMEOUT).exceptionally(failure -> own).join();
     // The master may not have heard yet of a mode that was just set here.
-    return new BalanceStatus(
+    return new PlannerView(
         own.mode(),
-        master,
+        own.master(),
         its.obstacle(),
         its.disks(),
         own.slow(),
@@ -173,23 +175,23 @@ public final class DataBalancer implements AutoCloseable {
         own.decisions());
   }
 
-  private BalanceStatus ownStatus(ServerId master, LastRun last) {
+  private PlannerView ownStatus(ServerId master, LastRun last) {
     BalanceState state = table.state();
-    return new BalanceStatus(
-        table.modeOf(state),
-        master,
+    return new PlannerView(
+        OpenEnum.of(table.modeOf(state)),
+        master.value(),
         last.obstacle,
         last.disks.stream()
             .filter(disk -> disk.takesCopies() || disk.usedBytes() > 0)
-            .map(BalanceStatus.DiskRow::of)
+            .map(PlannerView.DiskRow::of)
             .toList(),
-        state.slow().stream().map(BalanceStatus.SlowRow::of).toList(),
+        state.slow().stream().map(PlannerView.SlowRow::of).toList(),
         last.orders.shifts().stream()
             .filter(move -> move.goal() != ReplicaMove.Goal.LEAD)
-            .map(BalanceStatus.MoveRow::of)
+            .map(PlannerView.MoveRow::of)
             .toList(),
         last.orders.limits(),
-        state.decisions());
+        state.decisions().stream().map(PlannerView.DecisionRow::of).toList());
   }
 
   private Optional<ServerId> master() {

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -11,6 +10,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
+import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.balance.BalanceMode;
 import java.util.Map;
 
@@ -39,8 +39,7 @@ public final class BalanceResource implements AdminResource {
   }
 
   private void status(Exchange exchange) {
-    ObjectNode status = Json.MAPPER.valueToTree(balancer.status());
-    exchange.answer(status.put(ALLOW_ASIDE, table.state().allowsAside()));
+    exchange.answer(new BalanceView(balancer.status(), table.state().allowsAside()));
   }
 
   private void set(Exchange exchange) {

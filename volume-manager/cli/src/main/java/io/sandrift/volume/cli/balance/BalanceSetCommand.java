@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.balance;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.cli.AdminMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +49,8 @@ final class BalanceSetCommand implements Runnable {
     if (allowsAside) {
       body.put("allowAside", true); // earlier servers refuse the field
     }
-    JsonNode status = admin.connect().put(BalanceCommand.BALANCE, body);
-    admin.print(status, () -> BalanceStatusCommand.summary(status));
+    admin.print(
+        admin.connect().put(BalanceCommand.BALANCE, body, BalanceView.class),
+        BalanceStatusCommand::summary);
   }
 }

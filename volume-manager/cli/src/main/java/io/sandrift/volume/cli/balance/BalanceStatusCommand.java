@@ -2,12 +2,14 @@ package io.sandrift.volume.cli.balance;
 
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.api.balance.BalanceView;
+import io.sandrift.volume.api.balance.PlannerView;
+import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TextTable;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,108 +30,92 @@ final class BalanceStatusCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode status = admin.connect().get(BalanceCommand.BALANCE);
-    admin.print(status, () -> summary(status));
+    Answer<BalanceView> answer = admin.connect().get(BalanceCommand.BALANCE, BalanceView.class);
+    PlannerView status = answer.value().planner();
+    admin.print(answer, BalanceStatusCommand::summary);
     if (admin.isTable()) {
-      admin.section(disks(status.path("disks")));
-      admin.section(moves(status.path("moves")));
-      status.path("decisions").forEach(each -> admin.section(decision(each)));
+      admin.section(disks(status.disks()));
+      admin.section(moves(status.moves()));
+      status.decisions().forEach(each -> admin.section(decision(each)));
     }
   }
 
-  static TextTable summary(JsonNode status) {
+  static TextTable summary(BalanceView balance) {
+    PlannerView status = balance.planner();
     TextTable pairs =
-        TextTable.ofPairs().row("Mode", text(status, "mode")).row("Master", text(status, "master"));
-    if (status.path("allowAside").asBoolean()) {
+        TextTable.ofPairs().row("Mode", status.mode().text()).row("Master", status.master());
+    if (balance.allowAside()) {
       pairs.row("Aside", "allowed, even if only one other copy is in sync");
     }
-    if (!text(status, "obstacle").isEmpty()) {
-      pairs.row("Held up", text(status, "obstacle"));
+    if (!status.obstacle().isEmpty()) {
+      pairs.row("Held up", status.obstacle());
     }
-    for (JsonNode slow : status.path("slow")) {
+    for (PlannerView.SlowRow slow : status.slow()) {
       String part =
-          text(slow, "disk").isEmpty()
-              ? "server " + text(slow, "server")
-              : "disk " + text(slow, "server") + ":" + text(slow, "disk");
+          slow.disk().isEmpty()
+              ? "server " + slow.server()
+              : "disk " + slow.server() + ":" + slow.disk();
       pairs.row(
           "Slow",
           "%s (%s): %s"
               .formatted(
-                  part,
-                  text(slow, "standing").replace("normal", "still in use"),
-                  text(slow, "reason")));
-      if (slow.has("remedy")) {
-        pairs.row("Remedy", text(slow, "remedy"));
+                  part, slow.standing().text().replace("normal", "still in use"), slow.reason()));
+      if (slow.remedy() != null) {
+        pairs.row("Remedy", slow.remedy());
       }
     }
-    for (JsonNode limit : status.path("limits")) {
+    for (NeighbourLimit limit : status.limits()) {
       pairs.row(
           "Limited",
           "%s to %s IOPS, so that %s gets its minimum"
-              .formatted(text(limit, "volume"), text(limit, "maxIops"), text(limit, "protects")));
+              .formatted(limit.volume(), limit.maxIops(), limit.protects()));
     }
     return pairs;
   }
 
-  private static TextTable disks(JsonNode disks) {
+  private static TextTable disks(List<PlannerView.DiskRow> disks) {
     TextTable table = TextTable.headed("DISK", "CLASS", "USED", "BUSY", "DELAY", "HEAT");
-    for (JsonNode disk : disks) {
+    for (PlannerView.DiskRow disk : disks) {
       table.row(
-          text(disk, "server") + ":" + text(disk, "name"),
-          text(disk, "diskClass"),
-          Math.round(
-                  100
-                      * disk.path("usedBytes").asDouble()
-                      / Math.max(1, disk.path("capacityBytes").asLong()))
-              + "%",
-          Math.round(100 * disk.path("busy").asDouble()) + "%",
-          text(disk, "waitMillis") + "ms",
-          text(disk, "heat"));
+          disk.server() + ":" + disk.name(),
+          disk.diskClass(),
+          Math.round(100.0 * disk.usedBytes() / Math.max(1, disk.capacityBytes())) + "%",
+          Math.round(100 * disk.busy()) + "%",
+          disk.waitMillis() + "ms",
+          String.valueOf(disk.heat()));
     }
     return table;
   }
 
-  private static TextTable moves(JsonNode moves) {
+  private static TextTable moves(List<PlannerView.MoveRow> moves) {
     TextTable table =
         TextTable.headed("MOVING", "PARTITION", "SIZE", "FROM", "TO", "WHY IT LEAVES THAT DISK");
-    for (JsonNode move : moves) {
+    for (PlannerView.MoveRow move : moves) {
       table.row(
-          text(move, "volume"),
-          text(move, "partition"),
-          size(move, "bytes"),
-          text(move, "from"),
-          text(move, "to"),
-          text(move, "reason"));
+          move.volume(),
+          String.valueOf(move.partition()),
+          size(move.bytes()),
+          move.from(),
+          move.to(),
+          move.reason());
     }
     return table;
   }
 
-  private static TextTable decision(JsonNode decision) {
-    String who = text(decision, "volume").isEmpty() ? "all hosts" : text(decision, "volume");
+  private static TextTable decision(PlannerView.DecisionRow decision) {
+    String who = decision.volume().isEmpty() ? "all hosts" : decision.volume();
     return TextTable.ofPairs()
         .row(
-            decision.path("advice").asBoolean() ? "Advised" : "Decided",
-            Instant.parse(text(decision, "at")).truncatedTo(ChronoUnit.SECONDS)
-                + "  "
-                + text(decision, "action"))
-        .row("Because", text(decision, "reason"))
+            decision.advice() ? "Advised" : "Decided",
+            decision.at().truncatedTo(ChronoUnit.SECONDS) + "  " + decision.action())
+        .row("Because", decision.reason())
         .row(
             "Service",
             who
                 + " got "
-                + service(decision.path("before"))
-                + (decision.has("after")
-                    ? " before, and " + service(decision.path("after")) + " after"
+                + decision.before().inWords()
+                + (decision.after() != null
+                    ? " before, and " + decision.after().inWords() + " after"
                     : ""));
-  }
-
-  private static String service(JsonNode service) {
-    return new PlannerDecision.HostPerformance(
-            service.path("iops").asLong(), service.path("waitMillis").asDouble())
-        .inWords();
-  }
-
-  private static String text(JsonNode object, String field) {
-    return object.path(field).asText();
   }
 }

@@ -1,40 +1,43 @@
-package io.sandrift.server.balance;
+package io.sandrift.volume.api.balance;
 
-import io.sandrift.load.membership.ServerId;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.balance.PlannerDecision.HostPerformance;
 import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.Standing;
-import io.sandrift.volume.catalog.VolumeName;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data planner's status as the admin API shows it: its mode, the disks, the slow disks and
- * servers, the moves in progress, and its recent decisions.
+ * servers, the moves in progress, and its recent decisions. The master also sends it to the other
+ * servers.
  *
  * @param obstacle why it does less than its mode allows; empty if nothing is in the way
  * @param decisions the newest first
  */
-public record BalanceStatus(
-    BalanceMode mode,
-    ServerId master,
+public record PlannerView(
+    OpenEnum<BalanceMode> mode,
+    String master,
     String obstacle,
     List<DiskRow> disks,
     List<SlowRow> slow,
     List<MoveRow> moves,
     List<NeighbourLimit> limits,
-    List<PlannerDecision> decisions) {
+    List<DecisionRow> decisions) {
 
   /**
    * @param busy the share of the time in which requests waited for it
    * @param heat the accesses a second that hosts ask of it
    */
   public record DiskRow(
-      ServerId server,
+      String server,
       String name,
       String diskClass,
       long capacityBytes,
@@ -43,9 +46,9 @@ public record BalanceStatus(
       double waitMillis,
       long heat) {
 
-    static DiskRow of(DiskLoad disk) {
+    public static DiskRow of(DiskLoad disk) {
       return new DiskRow(
-          disk.part().server(),
+          disk.part().server().value(),
           disk.part().name(),
           disk.diskClass(),
           disk.capacityBytes(),
@@ -58,20 +61,20 @@ public record BalanceStatus(
 
   /**
    * @param disk empty if the server itself is slow
-   * @param remedy what is being done about it now
+   * @param remedy what is being done about it now; null from an older server
    */
   public record SlowRow(
-      ServerId server,
+      String server,
       String disk,
-      Standing standing,
+      OpenEnum<Standing> standing,
       Instant since,
       String reason,
-      String remedy) {
-    static SlowRow of(SlowPart slow) {
+      @Nullable String remedy) {
+    public static SlowRow of(SlowPart slow) {
       return new SlowRow(
-          slow.part().server(),
+          slow.part().server().value(),
           slow.part().name(),
-          slow.standing(),
+          OpenEnum.of(slow.standing()),
           slow.since(),
           slow.reason(),
           slow.remedy());
@@ -83,15 +86,39 @@ public record BalanceStatus(
    * @param reason why the copy leaves that disk
    */
   public record MoveRow(
-      VolumeName volume, int partition, long bytes, String from, String to, String reason) {
-    static MoveRow of(ReplicaMove shift) {
+      String volume, int partition, long bytes, String from, String to, String reason) {
+    public static MoveRow of(ReplicaMove shift) {
       return new MoveRow(
-          shift.copy().volume(),
+          shift.copy().volume().value(),
           shift.copy().partition(),
           shift.copy().bytes(),
           shift.from().toString(),
           shift.to().toString(),
           shift.goal().reason());
+    }
+  }
+
+  /** A {@link PlannerDecision}, whose kind of action may be one that only a later release knows. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record DecisionRow(
+      Instant at,
+      OpenEnum<PlannerDecision.ActionKind> lever,
+      String action,
+      String reason,
+      boolean advice,
+      String volume,
+      HostPerformance before,
+      @Nullable HostPerformance after) {
+    public static DecisionRow of(PlannerDecision decision) {
+      return new DecisionRow(
+          decision.at(),
+          OpenEnum.of(decision.lever()),
+          decision.action(),
+          decision.reason(),
+          decision.advice(),
+          decision.volume(),
+          decision.before(),
+          decision.after());
     }
   }
 }
