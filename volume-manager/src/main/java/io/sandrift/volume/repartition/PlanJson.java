@@ -10,7 +10,7 @@ import java.util.List;
 public final class PlanJson {
 
   /** The format that this version writes, and the newest that it reads. */
-  static final int FORMAT = 1;
+  public static final int FORMAT = 1;
 
   private record Written(
       int format,

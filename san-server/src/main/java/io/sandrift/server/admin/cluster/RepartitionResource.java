@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
@@ -15,19 +14,26 @@ import io.sandrift.server.replication.repartition.PartitionRate;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.replication.repartition.Repartitioner.Answer;
 import io.sandrift.server.replication.repartition.Repartitioner.Progress;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.repartition.PlanProgressView;
+import io.sandrift.volume.api.repartition.PlanRunList;
+import io.sandrift.volume.api.repartition.PlanRunView;
+import io.sandrift.volume.api.repartition.PlanView;
+import io.sandrift.volume.api.repartition.VolumeLoadView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.MoveReport;
 import io.sandrift.volume.repartition.Plan;
-import io.sandrift.volume.repartition.PlanJson;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.PlanState;
 import io.sandrift.volume.repartition.Rebalance;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +80,7 @@ public final class RepartitionResource implements AdminResource {
 
   private void plan(Exchange exchange) {
     PlanRequest request = request(exchange.body("add", "remove", "rebalance", "volumes"));
-    exchange.answer(planView(computePlan(request)));
+    exchange.answer(PlanView.estimated(computePlan(request), repartitioner.expectedRate()));
   }
 
   private Plan computePlan(PlanRequest request) {
@@ -83,14 +89,6 @@ public final class RepartitionResource implements AdminResource {
       throw new Problem(409, "plan-refused", refused.reason());
     }
     return ((PlanResult.Planned) planning).plan();
-  }
-
-  private ObjectNode planView(Plan plan) {
-    ObjectNode view = PlanJson.encode(plan);
-    double rate = repartitioner.expectedRate();
-    view.put("expectedBytesPerSecond", Math.round(rate));
-    plan.duration(rate).ifPresent(time -> view.put("expectedSeconds", time.toSeconds()));
-    return view;
   }
 
   private static PlanRequest request(RequestBody body) {
@@ -121,35 +119,37 @@ public final class RepartitionResource implements AdminResource {
   }
 
   private void history(Exchange exchange) {
-    ArrayNode plans = JsonNodeFactory.instance.arrayNode();
-    repartitioner.history().forEach(record -> plans.add(recordView(record)));
-    exchange.answer(JsonNodeFactory.instance.objectNode().set("plans", plans));
+    exchange.answer(
+        new PlanRunList(
+            repartitioner.history().stream().map(RepartitionResource::recordView).toList()));
   }
 
   private void show(Exchange exchange) {
     long id = id(exchange);
     Progress progress = repartitioner.progress(id).orElseThrow(() -> missing(id));
-    ObjectNode view = recordView(progress.record());
-    view.put("movesMade", progress.movesMade())
-        .put("bytesMoved", progress.bytesMoved())
-        .put("currentBytesPerSecond", Math.round(progress.bytesPerSecond()));
-    long left = Math.max(0, progress.record().plan().bytes() - progress.bytesMoved());
-    if (progress.bytesPerSecond() > 0) {
-      view.put("secondsLeft", Math.round(left / progress.bytesPerSecond()));
-    }
-    ArrayNode reports = view.putArray("servers");
-    for (MoveReport report : progress.reports()) {
-      reports
-          .addObject()
-          .put("server", report.server().value())
-          .put("activity", report.activity())
-          .put("copiedBytes", report.copiedBytes())
-          .put("totalBytes", report.totalBytes())
-          .put("bytesPerSecond", Math.round(report.bytesPerSecond()));
-    }
-    progress.obstacle().ifPresent(words -> view.put("obstacle", words));
-    view.set("plan", PlanJson.encode(progress.record().plan()));
-    exchange.answer(view);
+    Plan plan = progress.record().plan();
+    double rate = progress.bytesPerSecond();
+    long bytesLeft = Math.max(0, plan.bytes() - progress.bytesMoved());
+    Long secondsLeft = rate > 0 ? Math.round(bytesLeft / rate) : null;
+    exchange.answer(
+        new PlanProgressView(
+            recordView(progress.record()),
+            progress.movesMade(),
+            progress.bytesMoved(),
+            Math.round(rate),
+            secondsLeft,
+            progress.reports().stream().map(RepartitionResource::activity).toList(),
+            progress.obstacle().orElse(null),
+            PlanView.of(plan)));
+  }
+
+  private static PlanProgressView.ServerActivity activity(MoveReport report) {
+    return new PlanProgressView.ServerActivity(
+        report.server().value(),
+        report.activity(),
+        report.copiedBytes(),
+        report.totalBytes(),
+        Math.round(report.bytesPerSecond()));
   }
 
   private void cancel(Exchange exchange) {
@@ -182,28 +182,24 @@ public final class RepartitionResource implements AdminResource {
     throw new Problem(404, "there is no such plan; 'sandrift repartition history' lists them");
   }
 
-  private static ObjectNode recordView(PlanRecord record) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("id", record.id())
-            .put("purpose", record.plan().purpose())
-            .put("state", word(record.state()))
-            .put("moves", record.plan().moves().size())
-            .put("bytes", record.plan().bytes())
-            .put("bytesPerSecond", record.bytesPerSecond())
-            .put("by", record.by())
-            .put("created", record.created().toString())
-            .put("note", record.note());
-    if (record.ended() != null) {
-      view.put("ended", record.ended().toString());
-    }
-    return view;
+  private static PlanRunView recordView(PlanRecord record) {
+    Plan plan = record.plan();
+    return new PlanRunView(
+        record.id(),
+        plan.purpose(),
+        new OpenEnum<>(word(record.state())),
+        plan.moves().size(),
+        plan.bytes(),
+        record.bytesPerSecond(),
+        record.by(),
+        record.created(),
+        record.note(),
+        record.ended());
   }
 
   /** A plan's state as it is written. */
   static String word(PlanState state) {
-    return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return PlanRunView.State.valueOf(state.name()).toString();
   }
 
   private void load(Exchange exchange) {
@@ -222,19 +218,17 @@ public final class RepartitionResource implements AdminResource {
             .orElseThrow(
                 () -> new Problem(409, "volume '" + volume.name() + "' has no partitions yet"));
     Map<Integer, PartitionRate> rates = repartitioner.load(volume);
-    ObjectNode view = JsonNodeFactory.instance.objectNode().put("volume", volume.name().value());
-    ArrayNode partitions = view.putArray("partitions");
+    List<VolumeLoadView.PartitionLoad> partitions = new ArrayList<>();
     for (int p = 0; p < map.size(); p++) {
       PartitionRate rate = rates.get(p);
-      ObjectNode partition =
-          partitions.addObject().put("partition", p).put("server", map.entry(p).primary().value());
-      if (rate != null) {
-        partition
-            .put("operationsPerSecond", rate.operationsPerSecond())
-            .put("bytesPerSecond", rate.bytesPerSecond());
-      }
+      partitions.add(
+          new VolumeLoadView.PartitionLoad(
+              p,
+              map.entry(p).primary().value(),
+              rate == null ? null : rate.operationsPerSecond(),
+              rate == null ? null : rate.bytesPerSecond()));
     }
-    exchange.answer(view);
+    exchange.answer(new VolumeLoadView(volume.name().value(), partitions));
   }
 
   private static long id(Exchange exchange) {

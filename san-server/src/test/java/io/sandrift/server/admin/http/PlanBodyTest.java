@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.repartition.PlanView;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.repartition.Move;
@@ -38,6 +40,11 @@ class PlanBodyTest {
                   5L << 40)),
           7,
           List.of());
+
+  @Test
+  void aPlanIsAnsweredInTheFormatInWhichItIsRun() {
+    assertThat(AnswerJson.write(PlanView.of(PLAN))).hasToString(PlanJson.encode(PLAN).toString());
+  }
 
   @Test
   void planAndOtherFieldsAreRead() {

@@ -32,4 +32,9 @@ public record Answer<T extends Record>(T value, JsonNode json) {
   public <E extends Record> List<Answer<E>> elements(String list, Class<E> type) {
     return json.path(list).valueStream().map(element -> of(element, type)).toList();
   }
+
+  /** One field as it was received, for a command that prints only that. */
+  public JsonNode part(String field) {
+    return json.path(field);
+  }
 }

@@ -1,19 +1,17 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.repartition.PlanProgressView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Polls a repartition plan, and prints its progress until it ends. Used by one thread. */
 final class PlanWatch {
 
-  private static final Set<String> OVER = Set.of("done", "cancelled", "failed");
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final AdminClient client;
@@ -29,9 +27,9 @@ final class PlanWatch {
   /** Returns when the plan is over, or when the user ends the program. */
   void untilOver(long id) {
     while (true) {
-      JsonNode plan = client.get(RepartitionCommand.PLANS + "/" + id);
+      PlanProgressView plan = RepartitionCommand.progress(client, id).value();
       show(plan);
-      if (OVER.contains(plan.path("state").asText())) {
+      if (plan.run().hasEnded()) {
         if (isTerminal) {
           err.println();
           err.flush();
@@ -42,26 +40,26 @@ final class PlanWatch {
     }
   }
 
-  private void show(JsonNode plan) {
+  private void show(PlanProgressView plan) {
     StringBuilder line =
         new StringBuilder()
-            .append(plan.path("state").asText())
+            .append(plan.run().state())
             .append(": ")
-            .append(plan.path("movesMade").asText())
+            .append(plan.movesMade())
             .append(" of ")
-            .append(plan.path("moves").asText())
+            .append(plan.run().moves())
             .append(" moves, ")
-            .append(new ByteSize(plan.path("bytesMoved").asLong()))
+            .append(new ByteSize(plan.bytesMoved()))
             .append(" of ")
-            .append(new ByteSize(plan.path("bytes").asLong()))
+            .append(new ByteSize(plan.run().bytes()))
             .append(", ")
-            .append(new ByteSize(plan.path("currentBytesPerSecond").asLong()))
+            .append(new ByteSize(plan.currentBytesPerSecond()))
             .append("/s");
-    if (plan.has("secondsLeft")) {
-      line.append(", ").append(plan.path("secondsLeft").asText()).append(" s left");
+    if (plan.secondsLeft() != null) {
+      line.append(", ").append(plan.secondsLeft()).append(" s left");
     }
-    if (plan.has("obstacle")) {
-      line.append("; ").append(ControlCharacters.escapeLine(plan.path("obstacle").asText()));
+    if (plan.obstacle() != null) {
+      line.append("; ").append(ControlCharacters.escapeLine(plan.obstacle()));
     }
     if (isTerminal) {
       err.print("\r" + line + "\u001b[K");

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.repartition.PlanRunView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.RateConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,18 +26,17 @@ final class RepartitionActionCommands {
 
     @Mixin private RepartitionMixin shared = new RepartitionMixin();
 
-    abstract JsonNode change(AdminClient client, String plan);
+    abstract Answer<PlanRunView> change(AdminClient client, String plan);
 
     @Override
     public final void run() {
-      JsonNode plan = change(shared.connect(), RepartitionCommand.PLANS + "/" + id);
-      shared.print(
-          plan, () -> RepartitionViews.records(JsonNodeFactory.instance.arrayNode().add(plan)));
+      Answer<PlanRunView> plan = change(shared.connect(), RepartitionCommand.PLANS + "/" + id);
+      shared.print(plan, RepartitionViews::run);
     }
   }
 
-  private static JsonNode post(AdminClient client, String path) {
-    return client.post(path, JsonNodeFactory.instance.objectNode());
+  private static Answer<PlanRunView> post(AdminClient client, String path) {
+    return client.post(path, JsonNodeFactory.instance.objectNode(), PlanRunView.class);
   }
 
   /** {@code sandrift repartition pause}. */
@@ -46,7 +46,7 @@ final class RepartitionActionCommands {
       footer = "  sandrift repartition pause 7")
   static final class Pause extends Action {
     @Override
-    JsonNode change(AdminClient client, String plan) {
+    Answer<PlanRunView> change(AdminClient client, String plan) {
       return post(client, plan + "/pause");
     }
   }
@@ -58,7 +58,7 @@ final class RepartitionActionCommands {
       footer = "  sandrift repartition resume 7")
   static final class Resume extends Action {
     @Override
-    JsonNode change(AdminClient client, String plan) {
+    Answer<PlanRunView> change(AdminClient client, String plan) {
       return post(client, plan + "/resume");
     }
   }
@@ -74,7 +74,7 @@ final class RepartitionActionCommands {
     private boolean keep;
 
     @Override
-    JsonNode change(AdminClient client, String plan) {
+    Answer<PlanRunView> change(AdminClient client, String plan) {
       return post(client, plan + "/cancel" + (keep ? "?keep=true" : ""));
     }
   }
@@ -86,7 +86,7 @@ final class RepartitionActionCommands {
       footer = "  sandrift repartition undo 7")
   static final class Undo extends Action {
     @Override
-    JsonNode change(AdminClient client, String plan) {
+    Answer<PlanRunView> change(AdminClient client, String plan) {
       return post(client, plan + "/undo");
     }
   }
@@ -106,10 +106,11 @@ final class RepartitionActionCommands {
     private ByteSize rate = new ByteSize(0);
 
     @Override
-    JsonNode change(AdminClient client, String plan) {
+    Answer<PlanRunView> change(AdminClient client, String plan) {
       return client.put(
           plan + "/rate",
-          JsonNodeFactory.instance.objectNode().put("bytesPerSecond", rate.bytes()));
+          JsonNodeFactory.instance.objectNode().put("bytesPerSecond", rate.bytes()),
+          PlanRunView.class);
     }
   }
 }

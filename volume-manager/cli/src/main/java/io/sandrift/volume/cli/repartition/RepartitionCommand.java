@@ -1,5 +1,8 @@
 package io.sandrift.volume.cli.repartition;
 
+import io.sandrift.volume.api.repartition.PlanProgressView;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import picocli.CommandLine.Command;
 
 /** {@code sandrift repartition}: moves partitions between servers. */
@@ -34,4 +37,8 @@ public final class RepartitionCommand {
 
   /** Where the admin API keeps the plans. */
   public static final String PLANS = "/v1/repartition/plans";
+
+  static Answer<PlanProgressView> progress(AdminClient client, long id) {
+    return client.get(PLANS + "/" + id, PlanProgressView.class);
+  }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.repartition.PlanRunList;
+import io.sandrift.volume.cli.Answer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,7 +19,7 @@ final class RepartitionHistoryCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode plans = shared.connect().get(RepartitionCommand.PLANS).path("plans");
-    shared.print(plans, () -> RepartitionViews.records(plans));
+    Answer<PlanRunList> answer = shared.connect().get(RepartitionCommand.PLANS, PlanRunList.class);
+    shared.print(answer.part("plans"), () -> RepartitionViews.runs(answer.value().plans()));
   }
 }

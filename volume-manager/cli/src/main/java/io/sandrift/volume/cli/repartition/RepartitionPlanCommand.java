@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.repartition.PlanView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
@@ -44,25 +45,26 @@ final class RepartitionPlanCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode plan = shared.connect().post("/v1/repartition/plan", options.request());
+    Answer<PlanView> plan =
+        shared.connect().post("/v1/repartition/plan", options.request(), PlanView.class);
     if (save != null && TextFile.isStandard(save)) {
       // Print nothing else, because another program reads this output.
-      shared.out().println(plan.toPrettyString());
+      shared.out().println(plan.json().toPrettyString());
       shared.out().flush();
       return;
     }
     if (save != null) {
       try {
-        Files.writeString(save, plan.toPrettyString() + System.lineSeparator());
+        Files.writeString(save, plan.json().toPrettyString() + System.lineSeparator());
       } catch (IOException e) {
         throw new CommandFailure(
             ExitCode.FAILURE, "the plan can't be written: " + FileFailure.describe(e), e);
       }
     }
     if (shared.isTable()) {
-      RepartitionViews.plan(shared.out(), plan);
+      RepartitionViews.plan(shared.out(), plan.value());
     } else {
-      shared.print(plan, TextTable::ofPairs);
+      shared.print(plan.json(), TextTable::ofPairs);
     }
   }
 }

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.repartition.PlanProgressView;
+import io.sandrift.volume.api.repartition.PlanRunView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.RateConverter;
@@ -67,19 +70,19 @@ final class RepartitionRunCommand implements Runnable {
     }
     request.put("bytesPerSecond", rate.bytes());
     AdminClient client = shared.connect();
-    JsonNode begun = client.post(RepartitionCommand.PLANS, request);
-    if (watch) {
-      long id = begun.path("id").asLong();
-      new PlanWatch(client, shared.err()).untilOver(id);
-      begun = client.get(RepartitionCommand.PLANS + "/" + id);
+    Answer<PlanRunView> begun = client.post(RepartitionCommand.PLANS, request, PlanRunView.class);
+    if (!watch) {
+      shared.print(begun, RepartitionViews::run);
+      return;
     }
-    JsonNode shown = begun;
-    shared.print(
-        shown, () -> RepartitionViews.records(JsonNodeFactory.instance.arrayNode().add(shown)));
-    if (watch && !shown.path("state").asText().equals("done")) {
+    long id = begun.value().id();
+    new PlanWatch(client, shared.err()).untilOver(id);
+    Answer<PlanProgressView> progress = RepartitionCommand.progress(client, id);
+    PlanRunView ended = progress.value().run();
+    shared.print(progress.json(), () -> RepartitionViews.run(ended));
+    if (!ended.state().is(PlanRunView.State.DONE)) {
       throw new CommandFailure(
-          ExitCode.FAILURE,
-          "the plan ended " + shown.path("state").asText() + ": " + shown.path("note").asText());
+          ExitCode.FAILURE, "the plan ended " + ended.state() + ": " + ended.note());
     }
   }
 

@@ -1,9 +1,11 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.repartition.PlanRunList;
+import io.sandrift.volume.api.repartition.PlanRunView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,16 +41,16 @@ final class RepartitionStatusCommand implements Runnable {
     if (watch) {
       new PlanWatch(client, shared.err()).untilOver(shown);
     }
-    JsonNode plan = client.get(RepartitionCommand.PLANS + "/" + shown);
-    shared.print(plan, () -> RepartitionViews.progress(plan));
+    shared.print(RepartitionCommand.progress(client, shown), RepartitionViews::progress);
   }
 
   private static long newest(AdminClient client) {
-    JsonNode plans = client.get(RepartitionCommand.PLANS).path("plans");
+    List<PlanRunView> plans =
+        client.get(RepartitionCommand.PLANS, PlanRunList.class).value().plans();
     if (plans.isEmpty()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "no plan was ever run; 'sandrift repartition plan' makes one");
     }
-    return plans.get(0).path("id").asLong();
+    return plans.get(0).id();
   }
 }

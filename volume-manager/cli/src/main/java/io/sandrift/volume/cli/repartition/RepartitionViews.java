@@ -1,11 +1,16 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.repartition.PlanProgressView;
+import io.sandrift.volume.api.repartition.PlanRunView;
+import io.sandrift.volume.api.repartition.PlanView;
+import io.sandrift.volume.api.repartition.VolumeLoadView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.repartition.ServerEffect;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /** Formats repartition plans, their progress and the load of partitions as tables. */
@@ -16,25 +21,22 @@ public final class RepartitionViews {
 
   private RepartitionViews() {}
 
-  static void plan(PrintWriter out, JsonNode plan) {
-    JsonNode moves = plan.path("moves");
+  static void plan(PrintWriter out, PlanView plan) {
+    List<PlanView.MoveRow> moves = plan.moves();
     if (moves.isEmpty()) {
-      out.println(
-          "Nothing has to move ("
-              + ControlCharacters.escapeLine(plan.path("purpose").asText())
-              + ").");
+      out.println("Nothing has to move (" + ControlCharacters.escapeLine(plan.purpose()) + ").");
       out.flush();
       return;
     }
     TextTable table = TextTable.headed("VOLUME", "PARTITION", "FROM", "TO", "BYTES");
     for (int i = 0; i < Math.min(SHOWN_MOVES, moves.size()); i++) {
-      JsonNode move = moves.get(i);
+      PlanView.MoveRow move = moves.get(i);
       table.row(
-          move.path("volume").asText(),
-          move.path("partition").asText(),
-          move.path("from").asText(),
-          move.path("to").asText(),
-          size(move.path("bytes")));
+          move.volume(),
+          String.valueOf(move.partition()),
+          move.from(),
+          move.to(),
+          size(move.bytes()));
     }
     table.print(out);
     if (moves.size() > SHOWN_MOVES) {
@@ -44,113 +46,104 @@ public final class RepartitionViews {
     effects(out, plan);
     out.println();
     TextTable.ofPairs()
-        .row("Purpose", plan.path("purpose").asText())
+        .row("Purpose", plan.purpose())
         .row("Moves", Integer.toString(moves.size()))
-        .row("Bytes", size(plan.path("bytes")))
+        .row("Bytes", size(plan.bytes()))
         .row("Least possible", size(least(plan)))
         .row("Expected time", time(plan))
         .print(out);
   }
 
   /** The planner's estimate is for a perfect balance, which a plan of whole partitions may miss. */
-  private static JsonNode least(JsonNode plan) {
-    return plan.path(
-        plan.path("leastBytes").asLong() < plan.path("bytes").asLong() ? "leastBytes" : "bytes");
+  private static long least(PlanView plan) {
+    return Math.min(plan.leastBytes(), plan.bytes());
   }
 
-  private static void effects(PrintWriter out, JsonNode plan) {
+  private static void effects(PrintWriter out, PlanView plan) {
     TextTable table = TextTable.headed("SERVER", "PARTITIONS", "USED", "FULL", "PRESSURE");
-    for (JsonNode server : plan.path("servers")) {
-      long capacity = server.path("capacityBytes").asLong();
+    for (ServerEffect server : plan.servers()) {
+      long capacity = server.capacityBytes();
       table.row(
-          server.path("server").asText(),
-          server.path("partitionsBefore").asText()
+          server.server().value(),
+          server.partitionsBefore() + " -> " + server.partitionsAfter(),
+          size(server.usedBytesBefore()) + " -> " + size(server.usedBytesAfter()),
+          percent(server.usedBytesBefore(), capacity)
               + " -> "
-              + server.path("partitionsAfter").asText(),
-          size(server.path("usedBytesBefore")) + " -> " + size(server.path("usedBytesAfter")),
-          percent(server.path("usedBytesBefore").asLong(), capacity)
-              + " -> "
-              + percent(server.path("usedBytesAfter").asLong(), capacity),
+              + percent(server.usedBytesAfter(), capacity),
           String.format(
-              Locale.ROOT,
-              "%.2f -> %.2f",
-              server.path("pressureBefore").asDouble(),
-              server.path("pressureAfter").asDouble()));
+              Locale.ROOT, "%.2f -> %.2f", server.pressureBefore(), server.pressureAfter()));
     }
     table.print(out);
   }
 
-  private static String time(JsonNode plan) {
-    if (!plan.has("expectedSeconds")) {
+  private static String time(PlanView plan) {
+    if (plan.expectedSeconds() == null || plan.expectedBytesPerSecond() == null) {
       return "unknown: nothing was copied here yet";
     }
-    return seconds(plan.path("expectedSeconds").asLong())
-        + " at "
-        + size(plan.path("expectedBytesPerSecond"))
-        + "/s";
+    return seconds(plan.expectedSeconds()) + " at " + size(plan.expectedBytesPerSecond()) + "/s";
   }
 
-  static TextTable records(JsonNode plans) {
+  static TextTable run(PlanRunView plan) {
+    return runs(List.of(plan));
+  }
+
+  static TextTable runs(List<PlanRunView> plans) {
     TextTable table = TextTable.headed("ID", "STATE", "MOVES", "BYTES", "CREATED", "BY", "PURPOSE");
-    for (JsonNode plan : plans) {
+    for (PlanRunView plan : plans) {
       table.row(
-          plan.path("id").asText(),
-          plan.path("state").asText(),
-          plan.path("moves").asText(),
-          size(plan.path("bytes")),
-          plan.path("created").asText(),
-          plan.path("by").asText(),
-          plan.path("purpose").asText());
+          String.valueOf(plan.id()),
+          plan.state().toString(),
+          String.valueOf(plan.moves()),
+          size(plan.bytes()),
+          plan.created().toString(),
+          plan.by(),
+          plan.purpose());
     }
     return table;
   }
 
-  static TextTable progress(JsonNode plan) {
-    long limit = plan.path("bytesPerSecond").asLong();
+  static TextTable progress(PlanProgressView progress) {
+    PlanRunView plan = progress.run();
+    long limit = plan.bytesPerSecond();
     TextTable table =
         TextTable.ofPairs()
-            .row("Plan", plan.path("id").asText() + ": " + plan.path("purpose").asText())
-            .row("State", plan.path("state").asText())
-            .row(
-                "Moves",
-                plan.path("movesMade").asText() + " of " + plan.path("moves").asText() + " made")
-            .row("Bytes", size(plan.path("bytesMoved")) + " of " + size(plan.path("bytes")))
+            .row("Plan", plan.id() + ": " + plan.purpose())
+            .row("State", plan.state().toString())
+            .row("Moves", progress.movesMade() + " of " + plan.moves() + " made")
+            .row("Bytes", size(progress.bytesMoved()) + " of " + size(plan.bytes()))
             .row(
                 "Rate",
-                size(plan.path("currentBytesPerSecond"))
+                size(progress.currentBytesPerSecond())
                     + "/s"
                     + (limit > 0 ? ", limit " + new ByteSize(limit) + "/s" : ""));
-    if (plan.has("secondsLeft")) {
-      table.row("Time left", seconds(plan.path("secondsLeft").asLong()));
+    if (progress.secondsLeft() != null) {
+      table.row("Time left", seconds(progress.secondsLeft()));
     }
-    if (!plan.path("note").asText().isEmpty()) {
-      table.row("Note", plan.path("note").asText());
+    if (!plan.note().isEmpty()) {
+      table.row("Note", plan.note());
     }
-    for (JsonNode server : plan.path("servers")) {
-      long total = server.path("totalBytes").asLong();
+    for (PlanProgressView.ServerActivity server : progress.servers()) {
+      long total = server.totalBytes();
       table.row(
-          server.path("server").asText(),
-          server.path("activity").asText()
+          server.server(),
+          server.activity()
               + (total > 0
-                  ? ", " + size(server.path("copiedBytes")) + " of " + new ByteSize(total)
+                  ? ", " + size(server.copiedBytes()) + " of " + new ByteSize(total)
                   : ""));
     }
     return table;
   }
 
-  public static TextTable load(JsonNode load) {
+  public static TextTable load(VolumeLoadView load) {
     TextTable table = TextTable.headed("PARTITION", "SERVER", "IOPS", "BYTES/S");
-    for (JsonNode partition : load.path("partitions")) {
-      boolean isKnown = partition.has("operationsPerSecond");
+    for (VolumeLoadView.PartitionLoad partition : load.partitions()) {
+      Double operations = partition.operationsPerSecond();
+      Double bytes = partition.bytesPerSecond();
       table.row(
-          partition.path("partition").asText(),
-          partition.path("server").asText(),
-          isKnown
-              ? String.format(Locale.ROOT, "%.1f", partition.path("operationsPerSecond").asDouble())
-              : "-",
-          isKnown
-              ? new ByteSize((long) partition.path("bytesPerSecond").asDouble()).toString()
-              : "-");
+          String.valueOf(partition.partition()),
+          partition.server(),
+          operations == null ? "-" : String.format(Locale.ROOT, "%.1f", operations),
+          bytes == null ? "-" : new ByteSize(bytes.longValue()).toString());
     }
     return table;
   }
@@ -168,7 +161,7 @@ public final class RepartitionViews {
     return whole <= 0 ? "-" : Math.round(part * 100.0 / whole) + "%";
   }
 
-  private static String size(JsonNode bytes) {
-    return new ByteSize(Math.max(0, bytes.asLong())).toString();
+  private static String size(long bytes) {
+    return new ByteSize(Math.max(0, bytes)).toString();
   }
 }

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.repartition.VolumeLoadView;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.repartition.RepartitionViews;
@@ -23,7 +23,7 @@ final class VolumeLoadCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode load = shared.connect().get(name.path() + "/load");
-    shared.print(load, () -> RepartitionViews.load(load));
+    shared.print(
+        shared.connect().get(name.path() + "/load", VolumeLoadView.class), RepartitionViews::load);
   }
 }

@@ -3,6 +3,8 @@ package io.sandrift.volume.cli.repartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.repartition.PlanView;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +18,8 @@ class RepartitionViewsTest {
     String plan = "{\"moves\":[{}],\"bytes\":3145728,\"leastBytes\":4540000}";
     StringWriter text = new StringWriter();
 
-    RepartitionViews.plan(new PrintWriter(text), new ObjectMapper().readTree(plan));
+    RepartitionViews.plan(
+        new PrintWriter(text), AnswerJson.read(new ObjectMapper().readTree(plan), PlanView.class));
 
     assertThat(text.toString()).containsPattern("Least possible +3MiB");
   }
