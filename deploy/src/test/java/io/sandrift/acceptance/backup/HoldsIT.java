@@ -132,7 +132,7 @@ class HoldsIT {
   void aBaseMayBeDeletedAtACostThatIsTold() throws Exception {
     site.run("backup create db --to nas");
     assertThat(site.run("snapshot delete --dry-run " + snapshotOf("db")))
-        .contains("the next backup to 'nas', which reads the whole volume");
+        .contains("the next backup to 'nas' (without this snapshot, it reads the whole volume)");
     site.run("snapshot delete --yes " + snapshotOf("db"));
   }
 

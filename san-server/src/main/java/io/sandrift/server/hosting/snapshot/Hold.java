@@ -16,13 +16,13 @@ public record Hold(Kind kind, String holder) {
     STANDBY("standby '%s', whose last complete backup it is", "promote or delete the standby"),
     JOB("the running job %s", "wait, or end it with 'sandrift backup cancel'"),
     /** Saves only time, so a user may still delete the snapshot. */
-    BASE("the next backup to '%s', which reads the whole volume without it", ""),
+    BASE("the next backup to '%s' (without this snapshot, it reads the whole volume)", ""),
     MIRROR("mirror '%s', whose recovery point it is", "the mirror deletes it by itself"),
 
     /** Saves only time, too. */
-    MIRROR_BASE("mirror '%s', which compares the whole volume without it", ""),
+    MIRROR_BASE("mirror '%s' (without this snapshot, its next copy compares the whole volume)", ""),
     /** An older recovery point, which the administrator may delete to free space. */
-    MIRROR_KEPT("mirror '%s', which can't be promoted at this point without it", "");
+    MIRROR_KEPT("mirror '%s' (without this snapshot, it can't be promoted at this point)", "");
 
     private final String words;
     private final String remedy;
