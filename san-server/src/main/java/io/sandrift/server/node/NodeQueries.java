@@ -51,7 +51,9 @@ record NodeQueries(
             scrub::problem,
             volumes.data().disks().service()::settledStatuses);
     ZooKeeperConnectionState link =
-        parts.add(new ZooKeeperConnectionState(storage.zookeeper(), storage.ensemble(), clock));
+        parts.add(
+            new ZooKeeperConnectionState(
+                storage.zookeeper(), storage.ensemble(), clock, System::nanoTime));
     PeerQueries questions = parts.add(new PeerQueries(cluster.peers().calls()));
     CatalogCache catalogCache = volumes.catalogCache();
     UsageQuery usageQuery =

@@ -5,11 +5,13 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
@@ -25,8 +27,14 @@ final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
   /** How long the ensemble's state is cached. Reading it costs a request for each machine. */
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  static final String QUORUM_ADVICE =
-      "start sandrift-zookeeper on most of the voters, or fix the network; if those are lost for good, see 'sandrift cluster recover --new-ensemble'";
+  /** A member that restarts or an election interrupts the connection for a second or two. */
+  static final Duration SHORT_INTERRUPTION = Duration.ofSeconds(5);
+
+  /** Voters that reboot are back by then, so only a longer outage suggests that they are lost. */
+  private static final Duration LONG_OUTAGE = Duration.ofMinutes(5);
+
+  /** A time without a connection. */
+  private record Outage(Instant since, long sinceNanos, CompletableFuture<Void> end) {}
 
   private record Reading(long nanos, Optional<EnsembleState> state) {}
 
@@ -36,13 +44,16 @@ final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
   private final InstantSource clock;
   private final ConnectionStateListener listener = this::changed;
   private final Worker reading;
-  private volatile @Nullable Instant awaySince;
+  private final LongSupplier nanoTime;
+  private volatile @Nullable Outage outage;
   private volatile @Nullable Reading last;
 
   /**
    * @param zookeeper connected
    */
-  ZooKeeperConnectionState(CuratorFramework zookeeper, Ensemble ensemble, InstantSource clock) {
+  ZooKeeperConnectionState(
+      CuratorFramework zookeeper, Ensemble ensemble, InstantSource clock, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.reading = new Worker("ensemble-status");
     this.zookeeper = zookeeper;
     this.connectString = ensemble.connectString();
@@ -58,20 +69,44 @@ final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
 
   @Override
   public String remedy() {
-    return isManaged ? QUORUM_ADVICE : ZooKeeperStatus.super.remedy();
+    Outage now = outage;
+    return isManaged
+        ? quorumAdvice(now == null ? Duration.ZERO : lengthOf(now))
+        : ZooKeeperStatus.super.remedy();
+  }
+
+  /** What to do when most voters of an ensemble that Sandrift runs have been silent for so long. */
+  static String quorumAdvice(Duration outage) {
+    String advice = "start sandrift-zookeeper on most of the voters, or fix the network";
+    return outage.compareTo(LONG_OUTAGE) < 0
+        ? advice
+        : advice + "; if those are lost for good, see 'sandrift cluster recover --new-ensemble'";
+  }
+
+  @Override
+  public void awaitReconnection() {
+    Outage now = outage;
+    long leftNanos = now == null ? 0 : SHORT_INTERRUPTION.minus(lengthOf(now)).toNanos();
+    if (now != null && leftNanos > 0) {
+      now.end().copy().completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS).join();
+    }
+  }
+
+  private Duration lengthOf(Outage outage) {
+    return Duration.ofNanos(nanoTime.getAsLong() - outage.sinceNanos());
   }
 
   @Override
   public Optional<Instant> awaySince() {
-    return Optional.ofNullable(awaySince);
+    return Optional.ofNullable(outage).map(Outage::since);
   }
 
   @Override
   public Optional<EnsembleState> ensemble() {
-    if (awaySince != null) {
+    if (outage != null) {
       return Optional.empty();
     }
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     Reading shared = last;
     if (shared != null && now - shared.nanos() < CACHE_NANOS) {
       return shared.state();
@@ -94,10 +129,12 @@ final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
   }
 
   private void changed(CuratorFramework client, ConnectionState state) {
-    if (state.isConnected()) {
-      awaySince = null;
-    } else if (awaySince == null) {
-      awaySince = clock.instant();
+    Outage before = outage;
+    if (state.isConnected() && before != null) {
+      outage = null;
+      before.end().complete(null);
+    } else if (!state.isConnected() && before == null) {
+      outage = new Outage(clock.instant(), nanoTime.getAsLong(), new CompletableFuture<>());
     }
   }
 }

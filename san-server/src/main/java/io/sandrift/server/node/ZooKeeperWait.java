@@ -7,6 +7,7 @@ import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -43,6 +44,7 @@ final class ZooKeeperWait {
       throws SetupException {
     client.start();
     isWaiting = true;
+    long beganNanos = System.nanoTime();
     try {
       while (!tryConnect(client)) {
         Optional<String> obstacle = obstacle(settings, ensemble);
@@ -51,7 +53,8 @@ final class ZooKeeperWait {
         }
         LOG.info(
             "Waiting for a majority of ZooKeeper's voters: {}",
-            ZooKeeperConnectionState.QUORUM_ADVICE);
+            ZooKeeperConnectionState.quorumAdvice(
+                Duration.ofNanos(System.nanoTime() - beganNanos)));
       }
     } finally {
       isWaiting = stopping.getCount() == 0;

@@ -51,12 +51,17 @@ public interface ZooKeeperStatus {
     return "start it, or fix the network";
   }
 
+  /** Blocks while a lost connection may still be a short interruption, as after an election. */
+  default void awaitReconnection() {}
+
   /**
-   * Fails at once if ZooKeeper is unreachable, so that the request doesn't wait.
+   * Fails if ZooKeeper is unreachable. Only in the first seconds of an outage does the request
+   * wait.
    *
    * @throws Problem 503
    */
   default void require() {
+    awaitReconnection();
     trouble()
         .ifPresent(
             words -> {
