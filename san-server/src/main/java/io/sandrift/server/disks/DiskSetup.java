@@ -1,7 +1,6 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +14,8 @@ import java.util.function.BooleanSupplier;
  * @param root absolute; disks are mounted directly below it
  * @param rebuildAfter how long a disk that doesn't work is waited for
  * @param encrypts whether the cluster has a key for disks; reads a file
+ * @param beforeFirstDisk locks out the older versions that would treat the data directory as the
+ *     only disk
  */
 public record DiskSetup(
     UUID cluster,
@@ -26,4 +27,4 @@ public record DiskSetup(
     StoreOptions options,
     Duration rebuildAfter,
     BooleanSupplier encrypts,
-    ServerRuntime runtime) {}
+    Runnable beforeFirstDisk) {}

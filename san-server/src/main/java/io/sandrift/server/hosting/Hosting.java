@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.task.ProcessorLag;
-import io.sandrift.load.task.ServerRuntime;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
@@ -15,7 +15,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -85,13 +84,12 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.follower =
         new CatalogFollower(
             catalog, catalogCache, lifecycle, lineages, online, deleted, reconcileInterval);
-    ServerRuntime runtime = online.runtime();
     this.openings =
         new OpeningQueue<>(
             follower,
-            runtime.worker("volume-opening", OpeningQueue.MAX_BATCH),
+            new Worker("volume-opening", OpeningQueue.MAX_BATCH),
             OPEN_TIMEOUT,
-            runtime::nanoTime,
+            System::nanoTime,
             ProcessorLag.SYSTEM::stretch);
   }
 
@@ -113,11 +111,6 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
               follower.runSequentially(
                   opener.withLogins(lineages.ids()).iterator(), lineages::forgetEarlierLogins));
     }
-  }
-
-  /** Sets the clock by which the records of lost logins expire. None expires before this call. */
-  public void expireBy(InstantSource sureTime) {
-    opener.expireBy(sureTime);
   }
 
   /** Whether there are so few volumes that none is closed. */

@@ -53,7 +53,7 @@ record NodeQueries(
     ZooKeeperConnectionState link =
         parts.add(
             new ZooKeeperConnectionState(
-                storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
+                storage.zookeeper(), storage.ensemble(), clock, System::nanoTime));
     PeerQueries questions = parts.add(new PeerQueries(cluster.peers().calls()));
     CatalogCache catalogCache = volumes.catalogCache();
     UsageQuery usageQuery =

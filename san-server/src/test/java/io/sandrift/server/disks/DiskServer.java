@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.HostingServer;
 import io.sandrift.server.hosting.InternalDisks;
@@ -14,6 +13,7 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -101,14 +101,14 @@ final class DiskServer implements AutoCloseable {
                 options,
                 REBUILD_AFTER,
                 () -> false,
-                new ServerRuntime()),
+                () -> {}),
             disks,
             registry,
             counters,
             arrivals,
             hosting.hosting,
             hosting.online,
-            () -> {});
+            () -> BalanceMode.FULL);
     service.openDisks();
     hosting.start();
   }
