@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -135,7 +136,7 @@ record AdminRequests(HostPort admin) {
   }
 
   MirrorView mirror(String name) throws IOException {
-    return Json.read(fetch("/v1/mirrors/" + name), MirrorView.class);
+    return AnswerJson.read(get("/v1/mirrors/" + name), MirrorView.class);
   }
 
   /** The value of a metric without labels. */

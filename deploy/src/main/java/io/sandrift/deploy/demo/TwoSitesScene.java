@@ -3,9 +3,9 @@ package io.sandrift.deploy.demo;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,7 +148,7 @@ final class TwoSitesScene {
     east.show("mirror demote shop");
     require(
         Polling.within(
-            STEP_TIMEOUT, () -> east.requests().mirror("shop").role() == MirrorRole.STANDBY),
+            STEP_TIMEOUT, () -> east.requests().mirror("shop").role().is(MirrorRole.STANDBY)),
         "east hasn't become the standby");
     east.show("mirror sync shop");
     ByteSize copied = new ByteSize(east.requests().counter("sandrift_mirror_copied_bytes_total"));

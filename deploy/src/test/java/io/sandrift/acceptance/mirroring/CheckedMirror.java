@@ -7,8 +7,8 @@ import io.sandrift.acceptance.mirroring.FaultySite.Answer;
 import io.sandrift.acceptance.mirroring.HostLog.Moment;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.Initiator;
-import io.sandrift.load.json.Json;
-import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ final class CheckedMirror implements AutoCloseable {
   /** Waits for a site's status. No fault here changes stored data unnoticed, so none may differ. */
   MirrorView status(FaultySite site) throws Exception {
     JsonNode answer = site.insist("GET", "/v1/mirrors/" + names.mirror(), null);
-    MirrorView view = Json.MAPPER.treeToValue(answer, MirrorView.class);
+    MirrorView view = AnswerJson.read(answer, MirrorView.class);
     assertThat(view.differingBytes()).as("what a comparison found: %s", view).isZero();
     return view;
   }

@@ -10,8 +10,9 @@ import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.StoppedClock;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -166,7 +167,7 @@ final class FaultySite implements AutoCloseable {
   Optional<MirrorView> status(String mirror) throws Exception {
     Answer answer = call("GET", "/v1/mirrors/" + mirror, null);
     return answer.isOk()
-        ? Optional.of(Json.MAPPER.treeToValue(answer.body(), MirrorView.class))
+        ? Optional.of(AnswerJson.read(answer.body(), MirrorView.class))
         : Optional.empty();
   }
 

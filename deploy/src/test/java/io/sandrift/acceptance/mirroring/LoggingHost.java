@@ -80,7 +80,7 @@ final class LoggingHost implements AutoCloseable {
         () -> {
           if (!isIdle()
               && site.status(names.mirror())
-                  .filter(view -> view.role() != MirrorRole.ACTIVE)
+                  .filter(view -> !view.role().is(MirrorRole.ACTIVE))
                   .isPresent()) {
             interrupt();
           }

@@ -2,7 +2,7 @@ package io.sandrift.acceptance.mirroring;
 
 import io.sandrift.acceptance.mirroring.FaultyLink.Stall;
 import io.sandrift.acceptance.mirroring.RunJournal.Task;
-import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -103,8 +103,8 @@ final class MirrorOperator {
               mirror.active().call("DELETE", "/v1/backup-losses/" + volume, null);
             }
           }
-          return atActive.state() == MirrorView.State.OK
-              && atStandby.state() == MirrorView.State.OK
+          return atActive.state().is(MirrorView.State.OK)
+              && atStandby.state().is(MirrorView.State.OK)
               && atStandby.verification() == null
               && mirror.syncedAt() > began;
         });

@@ -8,6 +8,7 @@ import static io.sandrift.volume.mirroring.MirrorRole.STANDBY;
 import io.sandrift.acceptance.mirroring.FaultyLink.Stall;
 import io.sandrift.acceptance.mirroring.FaultySite.Answer;
 import io.sandrift.acceptance.mirroring.RunJournal.Task;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Duration;
 import java.util.List;
@@ -205,7 +206,7 @@ final class RoleSwitches {
   }
 
   private MirrorRole role(FaultySite site) throws Exception {
-    return mirror.status(site).role();
+    return Json.MAPPER.convertValue(mirror.status(site).role(), MirrorRole.class);
   }
 
   private void together(Task one, Task other) throws Exception {

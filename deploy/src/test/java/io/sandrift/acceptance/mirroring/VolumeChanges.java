@@ -1,7 +1,7 @@
 package io.sandrift.acceptance.mirroring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.mirroring.MirrorView.Point;
+import io.sandrift.volume.api.mirrors.MirrorView.Point;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

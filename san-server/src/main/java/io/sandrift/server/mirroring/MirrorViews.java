@@ -19,12 +19,13 @@ import io.sandrift.server.mirroring.state.Position;
 import io.sandrift.server.mirroring.state.PromotionRules;
 import io.sandrift.server.mirroring.state.Readiness;
 import io.sandrift.server.mirroring.state.Verification;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.mirrors.MirrorList;
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirroring.MirrorList;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
-import io.sandrift.volume.mirroring.PairView;
 import io.sandrift.volume.mirroring.VolumeMirror;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,7 +121,8 @@ public final class MirrorViews {
         pair.limits().quotaBytes(),
         records.standbyBytes(pair.name()),
         pair.limits().bytesPerSecond(),
-        pair.failure().isEmpty() ? pair.refusal() : pair.failure());
+        pair.failure().isEmpty() ? pair.refusal() : pair.failure(),
+        null);
   }
 
   /** The state of each mirror, without the rest of its view, which costs much more. */
@@ -150,11 +152,11 @@ public final class MirrorViews {
         mirror.name(),
         pairs.cached(mirror.pair()).map(Pair::localName).orElse(""),
         mirror.pair(),
-        mirror.site().role(),
-        peer == null || !linkFailure(mirror).isEmpty() ? null : peer.site().role(),
+        OpenEnum.of(mirror.site().role()),
+        peer == null || !linkFailure(mirror).isEmpty() ? null : OpenEnum.of(peer.site().role()),
         mirror.site().epoch(),
         peer == null ? null : peer.site().epoch(),
-        diagnosis.state(),
+        OpenEnum.of(diagnosis.state()),
         diagnosis.problems().stream().findFirst().map(MirrorView.Problem::cause).orElse(null),
         diagnosis.advice(),
         diagnosis.problems(),

@@ -15,13 +15,13 @@ import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.util.Comparator;
 
 /** Starts mirroring, and connects it to the server's volumes, metrics and alerts. */

@@ -1,7 +1,6 @@
 /**
- * The admin API's answers about mirrors, which keep volumes up to date at a second cluster. The
- * server writes these records, and the commands read them. They are plain values, and their
- * components are released JSON fields.
+ * The values about mirrors that stored records and the admin API's answers share. They are plain
+ * values for any thread, and their names are stored and released.
  *
  * <p>The work itself is in {@code io.sandrift.server.mirroring}.
  */

@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
@@ -15,9 +14,9 @@ import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorSettings;
+import io.sandrift.volume.api.mirrors.MirrorDrill;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.mirroring.MirrorDrill;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,10 +50,7 @@ public final class MirrorsResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     routes
         .link("mirrors", ALL)
-        .get(
-            ALL,
-            Role.VIEWER,
-            exchange -> exchange.answer(Json.MAPPER.valueToTree(mirroring.views().list())))
+        .get(ALL, Role.VIEWER, exchange -> exchange.answer(mirroring.views().list()))
         .post(ALL, Role.ADMIN, this::create)
         .get(ONE, Role.VIEWER, this::show)
         .delete(ONE, Role.ADMIN, this::delete)
@@ -87,8 +83,7 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void show(Exchange exchange) {
-    exchange.answer(
-        Json.MAPPER.valueToTree(mirroring.views().named(name(exchange), exchange.flag("refresh"))));
+    exchange.answer(mirroring.views().named(name(exchange), exchange.flag("refresh")));
   }
 
   private void set(Exchange exchange) {
@@ -172,7 +167,7 @@ public final class MirrorsResource implements AdminResource {
                 body.text("suffix", "-test"),
                 body.bool("withLabels", false));
     drill.clones().forEach(exchange::concerns);
-    exchange.answer(201, Json.MAPPER.valueToTree(drill));
+    exchange.answer(201, drill);
   }
 
   private AdminRoutes.Endpoint withoutFields(Function<String, Mirror> action) {
@@ -196,9 +191,9 @@ public final class MirrorsResource implements AdminResource {
   }
 
   /** Also lets the audit log find the request under the mirror's volumes. */
-  private JsonNode view(Exchange exchange, Mirror mirror) {
+  private MirrorView view(Exchange exchange, Mirror mirror) {
     MirrorView view = mirroring.views().of(mirror);
     view.volumes().forEach(exchange::concerns);
-    return Json.MAPPER.valueToTree(view);
+    return view;
   }
 }

@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.mirrors;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -13,6 +11,8 @@ import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.mirroring.link.Endpoint;
 import io.sandrift.server.mirroring.link.Pair;
 import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.volume.api.mirrors.PairTokenView;
+import io.sandrift.volume.api.mirrors.PairView;
 import java.io.IOException;
 import java.util.List;
 
@@ -53,7 +53,7 @@ public final class PairsResource implements AdminResource {
   private void invite(Exchange exchange) throws IOException {
     coordination.require();
     RequestBody body = exchange.optionalBody("addresses", "replaces");
-    Pairs.Issued token =
+    PairTokenView token =
         mirroring
             .pairs()
             .invite(
@@ -61,7 +61,7 @@ public final class PairsResource implements AdminResource {
                 exchange.caller().name(),
                 body.text("replaces", ""));
     exchange.secret();
-    exchange.answer(Json.MAPPER.valueToTree(token));
+    exchange.answer(token);
   }
 
   private void pair(Exchange exchange) throws IOException {
@@ -80,9 +80,9 @@ public final class PairsResource implements AdminResource {
                 body.text("as"),
                 own.at(body.texts("addresses")),
                 body.bool("replace", false));
-    ObjectNode answer = limited(joined.pair(), body);
+    PairView answer = limited(joined.pair(), body);
     exchange.answer(
-        201, joined.warning().isEmpty() ? answer : answer.put("warning", joined.warning()));
+        201, joined.warning().isEmpty() ? answer : answer.withWarning(joined.warning()));
   }
 
   private void limit(Exchange exchange) {
@@ -94,9 +94,8 @@ public final class PairsResource implements AdminResource {
     exchange.answer(limited(mirroring.pairs().named(exchange.path("pair")), body));
   }
 
-  private ObjectNode limited(Pair pair, RequestBody body) {
-    return Json.MAPPER.valueToTree(
-        mirroring.views().of(mirroring.pairs().limit(pair, before -> limits(body, before))));
+  private PairView limited(Pair pair, RequestBody body) {
+    return mirroring.views().of(mirroring.pairs().limit(pair, before -> limits(body, before)));
   }
 
   private static Pair.Limits limits(RequestBody body, Pair.Limits before) {

@@ -5,6 +5,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.access.SecretCipher;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.volume.api.mirrors.PairTokenView;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.text.Words;
 import java.nio.charset.StandardCharsets;
@@ -36,9 +37,6 @@ public final class Pairs implements AutoCloseable {
   private static final int MAX_TOKENS = 100;
   private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
-
-  /** A token that was just made. */
-  public record Issued(String token, Instant expires) {}
 
   /**
    * A pair that was just made.
@@ -147,7 +145,7 @@ public final class Pairs implements AutoCloseable {
    *
    * @param replaces the name of a pair that is to be renewed; empty for a new one
    */
-  public Issued invite(Endpoint own, String user, String replaces) {
+  public PairTokenView invite(Endpoint own, String user, String replaces) {
     if (!replaces.isEmpty() && pairs.cached(replaces).isEmpty() && !hasMirrors.test(replaces)) {
       named(replaces);
     }
@@ -159,7 +157,7 @@ public final class Pairs implements AutoCloseable {
     PairingToken token = new PairingToken(own, Pair.newSecret(), true);
     Instant expires = clock.instant().plus(TOKEN_LIFETIME).truncatedTo(ChronoUnit.SECONDS);
     invitations.put(Pair.hash(token.secret()), new Invitation(user, expires, replaces));
-    return new Issued(token.text(), expires);
+    return new PairTokenView(token.text(), expires);
   }
 
   private void deleteInvitations(Predicate<Invitation> which) {

@@ -1,6 +1,6 @@
 package io.sandrift.server.mirroring.state;
 
-import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import java.util.Locale;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package io.sandrift.server.mirroring.state;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 

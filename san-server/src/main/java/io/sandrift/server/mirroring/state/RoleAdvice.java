@@ -1,7 +1,7 @@
 package io.sandrift.server.mirroring.state;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.sandrift.server.mirroring.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;

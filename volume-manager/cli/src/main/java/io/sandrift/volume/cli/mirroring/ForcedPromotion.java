@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,12 +23,12 @@ final class ForcedPromotion {
    * @param wanted the point that the user has named
    */
   static List<String> risks(MirrorView mirror, @Nullable String wanted) {
-    if (mirror.role() == MirrorRole.ACTIVE) {
+    if (mirror.role().is(MirrorRole.ACTIVE)) {
       return List.of(
           "Mirror '%s' is active at both sites. This keeps the data here; %s must then be demoted."
               .formatted(mirror.name(), mirror.pair()));
     }
-    if (mirror.role() != MirrorRole.STANDBY) {
+    if (!mirror.role().is(MirrorRole.STANDBY)) {
       return Stream.concat(Stream.of(ofDemoted(mirror)), ofPeer(mirror).stream()).toList();
     }
     MirrorView.Point point = opening(mirror, wanted).orElse(null);
@@ -67,12 +67,12 @@ final class ForcedPromotion {
   }
 
   private static List<String> ofPeer(MirrorView mirror) {
-    if (mirror.peerRole() == MirrorRole.ACTIVE) {
+    if (mirror.hasPeerRole(MirrorRole.ACTIVE)) {
       return List.of(
           "Warning: %s still answers, and is active. Both sites would accept writes. To lose nothing, run 'sandrift mirror demote %s' there, and promote without --force."
               .formatted(mirror.pair(), mirror.name()));
     }
-    if (mirror.peerRole() == MirrorRole.DEMOTED) {
+    if (mirror.hasPeerRole(MirrorRole.DEMOTED)) {
       return List.of(
           "Warning: %s answers, and is demoted. To lose nothing, promote without --force."
               .formatted(mirror.pair()));

@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.Consent;
-import io.sandrift.volume.mirroring.MirrorView;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,8 +32,8 @@ final class MirrorAdoptCommand implements Runnable {
     consent.require(
         () ->
             "Overwrite this site's volumes that have the names of mirror '%s' with the data of %s, after a snapshot?"
-                .formatted(name, api.get(name).pair()));
-    MirrorView adopted = api.adopt(name);
+                .formatted(name, api.get(name).value().pair()));
+    Answer<MirrorView> adopted = api.adopt(name);
     String begun =
         "Mirror '%s' uses the existing volumes. Their snapshots before-mirror-* keep what they held."
             .formatted(name);
@@ -41,7 +42,7 @@ final class MirrorAdoptCommand implements Runnable {
       return;
     }
     shared.note(begun);
-    MirrorView synced = shared.watch(api, name).untilSynced();
+    Answer<MirrorView> synced = shared.watch(api, name).untilSynced();
     shared.printResult(
         synced,
         "This site has a complete copy of mirror '%s'.".formatted(name),

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.mirroring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameConverter;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,18 +68,20 @@ final class MirrorCreateCommand implements Runnable {
       throw shared.misuse("after the mirror's name, give either its volumes or --label");
     }
     MirrorApi api = shared.api();
-    MirrorView created = api.create(request());
+    Answer<MirrorView> answer = api.create(request());
+    MirrorView created = answer.value();
     String begun = "Created mirror '%s' of %s.".formatted(name, MirrorWords.volumes(created));
     MirrorWords.warnings(created, "empty", "incomplete").forEach(shared::note);
     if (!wait.waits() || created.volumes().isEmpty()) {
-      shared.printResult(created, begun, WaitOption.whereToLook(name));
+      shared.printResult(answer, begun, WaitOption.whereToLook(name));
       return;
     }
     shared.note(begun + " Waiting for the first copy, which continues if you press Ctrl-C.");
-    MirrorView copied = shared.watch(api, name).untilCopied();
+    Answer<MirrorView> last = shared.watch(api, name).untilCopied();
+    MirrorView copied = last.value();
     MirrorWords.warnings(copied, "no-access").forEach(shared::note);
     shared.printResult(
-        copied,
+        last,
         "%s has a complete copy of mirror '%s', and fetches the changes every %s."
             .formatted(copied.pair(), name, MirrorWords.interval(copied)),
         "To try the copy, run at %s: sandrift mirror test %s".formatted(copied.pair(), name));

@@ -1,11 +1,11 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +39,7 @@ final class MirrorDeleteCommand implements Runnable {
   @Override
   public void run() {
     MirrorApi api = shared.api();
-    MirrorView before = api.get(mirror.name());
+    MirrorView before = api.get(mirror.name()).value();
     consent.require(
         () ->
             "Stop mirroring %s, and delete mirror '%s'%s here?"
@@ -49,9 +49,9 @@ final class MirrorDeleteCommand implements Runnable {
                     deletesPoints || isServerOlder(before) ? " with its recovery points" : ""));
     api.delete(before.name(), isForced, deletesPoints);
     shared.printResult(
-        Map.of("deleted", before.name()),
+        Json.MAPPER.createObjectNode().put("deleted", before.name()),
         "Deleted mirror '%s' here. Its volumes stay: %s.".formatted(before.name(), volumes(before)),
-        before.role() == MirrorRole.STANDBY
+        before.role().is(MirrorRole.STANDBY)
             ? "They no longer follow %s%s."
                 .formatted(
                     before.pair(),

@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -43,7 +43,7 @@ final class MirrorDemoteCommand implements Runnable {
     confirm(before.stream().filter(MirrorDemoteCommand::hasWonSplitBrain).toList());
     Set<String> unchanged =
         before.stream()
-            .filter(mirror -> mirror.role() == MirrorRole.STANDBY)
+            .filter(mirror -> mirror.role().is(MirrorRole.STANDBY))
             .map(MirrorView::name)
             .collect(Collectors.toSet());
     selection.change(
@@ -60,7 +60,7 @@ final class MirrorDemoteCommand implements Runnable {
 
   private static boolean hasWonSplitBrain(MirrorView mirror) {
     Long other = mirror.peerEpoch();
-    return mirror.state() == MirrorView.State.SPLIT && other != null && mirror.epoch() > other;
+    return mirror.hasSplitBrain() && other != null && mirror.epoch() > other;
   }
 
   private void confirm(List<MirrorView> mirrors) {
@@ -76,11 +76,11 @@ final class MirrorDemoteCommand implements Runnable {
   }
 
   private static boolean needsDemotion(MirrorView mirror) {
-    return mirror.role() != MirrorRole.STANDBY && mirror.role() != MirrorRole.DEMOTED;
+    return !mirror.role().is(MirrorRole.STANDBY) && !mirror.role().is(MirrorRole.DEMOTED);
   }
 
   private static String outcome(MirrorView mirror) {
-    return mirror.role() == MirrorRole.STANDBY
+    return mirror.role().is(MirrorRole.STANDBY)
         ? "Mirror '%s' is a standby here, and copies from %s."
             .formatted(mirror.name(), mirror.pair())
         : "Mirror '%s' is %s here, and closed to hosts: %s."
@@ -88,11 +88,11 @@ final class MirrorDemoteCommand implements Runnable {
   }
 
   private static String nextStep(MirrorView mirror, String argument) {
-    if (mirror.role() != MirrorRole.STANDBY && mirror.peerRole() == MirrorRole.ACTIVE) {
+    if (!mirror.role().is(MirrorRole.STANDBY) && mirror.hasPeerRole(MirrorRole.ACTIVE)) {
       return "Nothing is copied yet, since %s is active too; 'sandrift mirror status' says what to do."
           .formatted(mirror.pair());
     }
-    return mirror.role() == MirrorRole.STANDBY
+    return mirror.role().is(MirrorRole.STANDBY)
         ? "Any writes that %s never got remain as snapshots diverged-*; see 'sandrift snapshot list'."
             .formatted(mirror.pair())
         : "To switch over, run at %s: sandrift mirror promote %s"

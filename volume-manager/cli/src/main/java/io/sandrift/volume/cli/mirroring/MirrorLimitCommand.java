@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.mirroring.PairView;
+import io.sandrift.volume.cli.Answer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -33,9 +34,10 @@ final class MirrorLimitCommand implements Runnable {
     if (request.isEmpty()) {
       throw shared.misuse("give --quota or --rate; 'sandrift mirror status' shows the limits");
     }
-    PairView changed = shared.api().limit(pair, request);
+    Answer<PairView> answer = shared.api().limit(pair, request);
+    PairView changed = answer.value();
     shared.printResult(
-        changed,
+        answer,
         "Limits for %s: quota %s, rate %s. Its standby volumes here total %s."
             .formatted(
                 changed.name(),

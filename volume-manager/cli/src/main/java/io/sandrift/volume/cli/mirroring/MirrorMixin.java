@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.mirroring;
 
-import io.sandrift.load.json.Json;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.text.ControlCharacters;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -21,12 +22,17 @@ final class MirrorMixin extends AdminMixin {
     return new MirrorWatch(api, mirror, this::note);
   }
 
+  /** Prints an answer for programs, as it was received, or else the sentences. */
+  void printResult(Answer<?> answer, String... sentences) {
+    printResult(answer.json(), sentences);
+  }
+
   /** Prints a result for programs, or else the sentences, each on a line. */
-  void printResult(Object result, String... sentences) {
+  void printResult(JsonNode result, String... sentences) {
     if (isTable()) {
       Stream.of(sentences).filter(each -> !each.isEmpty()).forEach(this::println);
     } else {
-      format().stream(out(), Json.MAPPER.valueToTree(result));
+      format().stream(out(), result);
     }
   }
 

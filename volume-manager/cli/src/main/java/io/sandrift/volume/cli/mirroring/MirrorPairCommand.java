@@ -3,9 +3,10 @@ package io.sandrift.volume.cli.mirroring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.PairView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.mirroring.PairView;
 import io.sandrift.volume.text.PastedToken;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,16 +71,16 @@ final class MirrorPairCommand implements Runnable {
             .put("token", PastedToken.unwrapped(pastedToken()))
             .put("as", localName)
             .put("replace", mayReplace);
-    MirrorApi.Paired paired = shared.api().pair(limits.addTo(addresses.addTo(request)));
-    PairView made = paired.pair();
+    Answer<PairView> paired = shared.api().pair(limits.addTo(addresses.addTo(request)));
+    PairView made = paired.value();
     shared.printResult(
-        made,
+        paired,
         "Paired with %s, which knows this site as %s.".formatted(made.name(), made.localName()),
         made.problem().isEmpty() ? "" : "Warning: " + made.problem(),
         "To mirror volumes, run at %s: sandrift mirror create NAME VOLUME... --to %s"
             .formatted(made.name(), made.localName()));
-    if (!paired.warning().isEmpty()) {
-      shared.note("Warning: " + paired.warning());
+    if (made.warning() != null) {
+      shared.note("Warning: " + made.warning());
     }
   }
 

@@ -1,11 +1,12 @@
 package io.sandrift.volume.cli.mirroring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +78,9 @@ final class MirrorPromoteCommand implements Runnable {
     List<MirrorView> chosen = selection.mirrors(shared, api, this::needsPromotion);
     List<String> names = chosen.stream().map(MirrorView::name).toList();
     List<MirrorView> before =
-        (isForced && selection.isAll() ? MirrorSelection.inParallel(names, api::refresh) : chosen)
+        (isForced && selection.isAll()
+                ? MirrorSelection.inParallel(names, name -> api.refresh(name).value())
+                : chosen)
             .stream().filter(this::needsPromotion).toList();
 
     before.forEach(
@@ -119,8 +122,7 @@ final class MirrorPromoteCommand implements Runnable {
   }
 
   private boolean needsPromotion(MirrorView mirror) {
-    return mirror.role() != MirrorRole.ACTIVE
-        || (isForced && mirror.state() == MirrorView.State.SPLIT);
+    return !mirror.role().is(MirrorRole.ACTIVE) || (isForced && mirror.hasSplitBrain());
   }
 
   private void confirm(List<MirrorView> mirrors) {
@@ -136,7 +138,7 @@ final class MirrorPromoteCommand implements Runnable {
     }
   }
 
-  private MirrorView promote(MirrorApi api, String name) {
+  private Answer<MirrorView> promote(MirrorApi api, String name) {
     if (isImpatient) {
       return api.promote(name, request());
     }
@@ -152,7 +154,7 @@ final class MirrorPromoteCommand implements Runnable {
   }
 
   /** Empty while the final recovery point hasn't arrived. */
-  private Optional<MirrorView> tryToPromote(MirrorApi api, String name) {
+  private Optional<Answer<MirrorView>> tryToPromote(MirrorApi api, String name) {
     try {
       return Optional.of(api.promote(name, request()));
     } catch (CommandFailure e) {
@@ -165,7 +167,7 @@ final class MirrorPromoteCommand implements Runnable {
   }
 
   private String nextStep(MirrorView mirror, String argument) {
-    return isForced && mirror.peerRole() != MirrorRole.STANDBY
+    return isForced && !mirror.hasPeerRole(MirrorRole.STANDBY)
         ? "Attach the hosts. As soon as %s answers, run there: sandrift mirror demote %s"
             .formatted(mirror.pair(), argument)
         : "Attach the hosts. Their writes are mirrored to %s.".formatted(mirror.pair());

@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.Consent;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -38,14 +39,15 @@ final class MirrorPruneCommand implements Runnable {
   @Override
   public void run() {
     MirrorApi api = shared.api();
-    MirrorView before = api.get(mirror.name());
+    MirrorView before = api.get(mirror.name()).value();
     consent.require(
         () ->
             through.isEmpty()
                 ? "Delete the oldest recovery point of mirror '%s' here?".formatted(before.name())
                 : "Delete recovery point %s of mirror '%s' here, and all before it?"
                     .formatted(through, before.name()));
-    MirrorView after = api.prune(before.name(), through.strip());
+    Answer<MirrorView> answer = api.prune(before.name(), through.strip());
+    MirrorView after = answer.value();
     List<String> left = MirrorWords.pointNames(after);
     // The newest may have been replaced meanwhile.
     long deleted =
@@ -54,7 +56,7 @@ final class MirrorPruneCommand implements Runnable {
             .filter(name -> !left.contains(name))
             .count();
     shared.printResult(
-        after,
+        answer,
         "Deleted %s of mirror '%s'. The space is freed in the background."
             .formatted(Words.counted(deleted, "recovery point"), after.name()),
         after.points().stream()

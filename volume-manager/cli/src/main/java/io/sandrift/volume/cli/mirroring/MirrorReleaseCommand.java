@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameConverter;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +39,9 @@ final class MirrorReleaseCommand implements Runnable {
   @Override
   public void run() {
     MirrorApi api = shared.api();
-    MirrorView before = api.get(mirror.name());
-    MirrorView after = api.release(before.name(), volumes);
+    MirrorView before = api.get(mirror.name()).value();
+    Answer<MirrorView> answer = api.release(before.name(), volumes);
+    MirrorView after = answer.value();
     List<String> opened =
         before.departed().stream()
             .filter(each -> !after.departed().contains(each))
@@ -52,7 +54,7 @@ final class MirrorReleaseCommand implements Runnable {
             .filter(name -> !MirrorWords.pointNames(after).contains(name))
             .toList();
     shared.printResult(
-        after,
+        answer,
         opened.isEmpty()
             ? ""
             : "These are ordinary volumes now: %s. 'sandrift volume delete NAME --with-snapshots' frees their space."

@@ -1,9 +1,12 @@
 package io.sandrift.volume.cli.mirroring;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.task.Worker;
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +43,8 @@ final class MirrorSelection {
   /** A mirror whose change has failed. */
   record Failure(String mirror, String detail) {}
 
-  /** The result of {@code --all}. */
-  record Report(List<MirrorView> mirrors, List<Failure> failures) {}
+  /** The result of {@code --all}, with each mirror as it was received. */
+  record Report(List<JsonNode> mirrors, List<Failure> failures) {}
 
   /**
    * Returns the chosen mirrors. The server first asks the other site about one that is named.
@@ -53,8 +56,8 @@ final class MirrorSelection {
       throw shared.misuse("name one mirror, or say --all");
     }
     return name != null
-        ? List.of(api.refresh(name))
-        : api.list().mirrors().stream().filter(needsChange).toList();
+        ? List.of(api.refresh(name).value())
+        : api.list().value().mirrors().stream().filter(needsChange).toList();
   }
 
   boolean isAll() {
@@ -87,25 +90,28 @@ final class MirrorSelection {
   void change(
       MirrorMixin shared,
       List<String> names,
-      Function<String, MirrorView> change,
+      Function<String, Answer<MirrorView>> change,
       Function<MirrorView, String> outcome,
       BiFunction<MirrorView, String, String> nextStep) {
     if (name != null) {
-      MirrorView changed = change.apply(name);
-      shared.printResult(changed, outcome.apply(changed), nextStep.apply(changed, name));
+      Answer<MirrorView> changed = change.apply(name);
+      shared.printResult(
+          changed, outcome.apply(changed.value()), nextStep.apply(changed.value(), name));
       return;
     }
     Map<String, Failure> failures = new ConcurrentSkipListMap<>();
-    List<MirrorView> changed =
+    List<Answer<MirrorView>> changed =
         inParallel(names, each -> attempt(shared, each, change, outcome, failures)).stream()
             .flatMap(Optional::stream)
             .toList();
+    Report report =
+        new Report(changed.stream().map(Answer::json).toList(), List.copyOf(failures.values()));
     shared.printResult(
-        new Report(changed, List.copyOf(failures.values())),
+        Json.MAPPER.<JsonNode>valueToTree(report),
         names.isEmpty()
             ? new String[] {"No mirror needs this; 'sandrift mirror status' shows the roles."}
             : changed.stream()
-                .map(each -> nextStep.apply(each, "--all"))
+                .map(each -> nextStep.apply(each.value(), "--all"))
                 .distinct()
                 .toArray(String[]::new));
     if (!failures.isEmpty()) {
@@ -119,16 +125,16 @@ final class MirrorSelection {
     }
   }
 
-  private static Optional<MirrorView> attempt(
+  private static Optional<Answer<MirrorView>> attempt(
       MirrorMixin shared,
       String mirror,
-      Function<String, MirrorView> change,
+      Function<String, Answer<MirrorView>> change,
       Function<MirrorView, String> outcome,
       Map<String, Failure> failures) {
     try {
-      MirrorView changed = change.apply(mirror);
+      Answer<MirrorView> changed = change.apply(mirror);
       if (shared.isTable()) {
-        shared.println(outcome.apply(changed));
+        shared.println(outcome.apply(changed.value()));
       }
       return Optional.of(changed);
     } catch (CommandFailure e) {

@@ -1,11 +1,12 @@
 package io.sandrift.volume.cli.mirroring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameConverter;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -84,11 +85,12 @@ final class MirrorSetCommand implements Runnable {
       properties.put("keepSeconds", keep.toSeconds());
     }
     if (changesVolumes) {
-      MirrorApi.with(properties, "volumes", changedVolumes(api.get(mirror.name())));
+      MirrorApi.with(properties, "volumes", changedVolumes(api.get(mirror.name()).value()));
     }
-    MirrorView changed = api.set(mirror.name(), properties);
+    Answer<MirrorView> answer = api.set(mirror.name(), properties);
+    MirrorView changed = answer.value();
     shared.printResult(
-        changed,
+        answer,
         "Mirror '%s' copies %s every %s."
             .formatted(changed.name(), MirrorWords.volumes(changed), MirrorWords.interval(changed)),
         keep == null

@@ -1,9 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
-import io.sandrift.load.json.Json;
-import io.sandrift.volume.mirroring.MirrorList;
-import io.sandrift.volume.mirroring.MirrorView;
-import io.sandrift.volume.mirroring.PairView;
+import io.sandrift.volume.api.mirrors.MirrorList;
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PairView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,17 +42,18 @@ final class MirrorStatusCommand implements Runnable {
     }
   }
 
-  private void showOne(MirrorView mirror) {
-    shared.print(Json.MAPPER.valueToTree(mirror), () -> MirrorTables.one(mirror));
+  private void showOne(Answer<MirrorView> mirror) {
+    shared.print(mirror, MirrorTables::one);
     if (shared.isTable()) {
-      shared.section(MirrorTables.points(mirror));
+      shared.section(MirrorTables.points(mirror.value()));
     }
   }
 
-  private void showAll(MirrorList all) {
+  private void showAll(Answer<MirrorList> answer) {
+    MirrorList all = answer.value();
     if (!shared.isTable() || all.pairs().size() + all.mirrors().size() == 0) {
       shared.printResult(
-          all,
+          answer,
           "No mirrors yet, and no paired cluster.",
           "Run 'sandrift mirror token' here, and 'sandrift mirror pair' at the other site.");
       return;

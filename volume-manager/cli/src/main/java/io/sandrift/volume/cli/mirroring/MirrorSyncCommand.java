@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.mirroring;
 
-import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.cli.Answer;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,9 +34,10 @@ final class MirrorSyncCommand implements Runnable {
           WaitOption.whereToLook(name));
       return;
     }
-    MirrorView synced = shared.watch(api, name).untilSynced();
+    Answer<MirrorView> answer = shared.watch(api, name).untilSynced();
+    MirrorView synced = answer.value();
     shared.printResult(
-        synced,
+        answer,
         "The standby of mirror '%s' has every write from before %s."
             .formatted(name, MirrorWords.time(Objects.requireNonNull(synced.syncedAt()))));
   }

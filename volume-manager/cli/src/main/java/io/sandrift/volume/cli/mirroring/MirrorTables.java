@@ -1,9 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.mirroring.MirrorView;
-import io.sandrift.volume.mirroring.PairView;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;

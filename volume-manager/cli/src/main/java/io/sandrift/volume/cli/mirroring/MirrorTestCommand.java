@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.mirroring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.mirroring.MirrorDrill;
+import io.sandrift.volume.api.mirrors.MirrorDrill;
+import io.sandrift.volume.cli.Answer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,9 +58,10 @@ final class MirrorTestCommand implements Runnable {
     if (withLabels) {
       request.put("withLabels", true);
     }
-    MirrorDrill drill = shared.api().test(mirror.name(), request);
+    Answer<MirrorDrill> answer = shared.api().test(mirror.name(), request);
+    MirrorDrill drill = answer.value();
     shared.printResult(
-        drill,
+        answer,
         "Created %s from the recovery point of %s."
             .formatted(String.join(", ", drill.clones()), MirrorWords.time(drill.point().taken())),
         "Attach a host to try them. Afterwards, remove each with 'sandrift volume delete'.");

@@ -1,6 +1,8 @@
 package io.sandrift.volume.cli.mirroring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.PairTokenView;
+import io.sandrift.volume.cli.Answer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,8 +38,9 @@ final class MirrorTokenCommand implements Runnable {
     if (replaced != null) {
       request.put("replaces", replaced);
     }
-    MirrorApi.PairToken made = shared.api().createToken(request);
-    shared.printResult(made, made.token());
+    Answer<PairTokenView> answer = shared.api().createToken(request);
+    PairTokenView made = answer.value();
+    shared.printResult(answer, made.token());
     if (shared.isTable()) {
       shared.note(
           "Valid once, until " + MirrorWords.time(made.expires()) + ". At the other site, run:");

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.mirroring;
 
-import java.util.Map;
+import io.sandrift.load.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +32,7 @@ final class MirrorUnpairCommand implements Runnable {
   public void run() {
     shared.api().unpair(pair, isForced);
     shared.printResult(
-        Map.of("unpaired", pair),
+        Json.MAPPER.createObjectNode().put("unpaired", pair),
         "Unpaired from " + pair + ".",
         isForced
             ? "Its mirrors have stopped. Pair again, or end each with 'sandrift mirror delete --force'."

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
 import java.util.Objects;
 import picocli.CommandLine.Command;
@@ -29,24 +30,25 @@ final class MirrorVerifyCommand implements Runnable {
   public void run() {
     MirrorApi api = shared.api();
     String name = mirror.name();
-    Instant before = api.get(name).verified();
-    MirrorView begun = api.verify(name);
+    Instant before = api.get(name).value().verified();
+    Answer<MirrorView> begun = api.verify(name);
     if (!wait.waits()) {
       shared.printResult(
           begun, "Began to compare mirror '" + name + "'.", WaitOption.whereToLook(name));
       return;
     }
-    MirrorView ended = shared.watch(api, name).until(view -> view.verification() == null);
+    Answer<MirrorView> answer = shared.watch(api, name).until(view -> view.verification() == null);
+    MirrorView ended = answer.value();
     if (Objects.equals(ended.verified(), before)) {
       throw new CommandFailure(
           ExitCode.FAILURE,
           "the comparison was abandoned; see 'sandrift mirror status " + name + "'");
     }
     if (ended.differingBytes() == 0) {
-      shared.printResult(ended, "Mirror '" + name + "' is equal at both sites.");
+      shared.printResult(answer, "Mirror '" + name + "' is equal at both sites.");
       return;
     }
-    shared.printResult(ended);
+    shared.printResult(answer);
     throw new CommandFailure(
         ExitCode.FAILURE,
         "%s of mirror '%s' differed; 'sandrift mirror sync %2$s' copies it again, and 'sandrift store scrub' checks each site's disks"

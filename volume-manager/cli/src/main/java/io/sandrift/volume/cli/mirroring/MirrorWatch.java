@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,13 +61,14 @@ final class MirrorWatch {
   }
 
   /** Waits until the standby has a complete recovery point. */
-  MirrorView untilCopied() {
+  Answer<MirrorView> untilCopied() {
     return until(view -> view.syncedAt() != null);
   }
 
   /** Has the standby copy now, and waits until it has every write from before this call. */
-  MirrorView untilSynced() {
-    MirrorView copied = untilCopied();
+  Answer<MirrorView> untilSynced() {
+    Answer<MirrorView> answer = untilCopied();
+    MirrorView copied = answer.value();
     // This machine's clock may differ from the server's, so the time is derived from the lag.
     Instant now =
         Objects.requireNonNull(copied.syncedAt())
@@ -77,9 +80,10 @@ final class MirrorWatch {
     while (view.syncedAt() == null || view.syncedAt().isBefore(now)) {
       Instant before = view.syncedAt();
       api.sync(mirror);
-      view = until(next -> next.syncedAt() != null && !next.syncedAt().equals(before));
+      answer = until(next -> next.syncedAt() != null && !next.syncedAt().equals(before));
+      view = answer.value();
     }
-    return view;
+    return answer;
   }
 
   /**
@@ -87,15 +91,16 @@ final class MirrorWatch {
    *
    * @throws CommandFailure if both sites are active, or nothing progresses
    */
-  MirrorView until(Predicate<MirrorView> isDone) {
+  Answer<MirrorView> until(Predicate<MirrorView> isDone) {
     Position position = null;
     long lastProgress = 0;
     while (true) {
-      MirrorView view = api.refresh(mirror);
+      Answer<MirrorView> answer = api.refresh(mirror);
+      MirrorView view = answer.value();
       if (isDone.test(view)) {
-        return view;
+        return answer;
       }
-      if (view.state() == MirrorView.State.SPLIT) {
+      if (view.hasSplitBrain()) {
         throw failure(view, "is split");
       }
       if (!Position.of(view).equals(position)) {
@@ -103,10 +108,7 @@ final class MirrorWatch {
         lastProgress = nanoTime.getAsLong();
       }
       Duration standstill = Duration.ofNanos(nanoTime.getAsLong() - lastProgress);
-      Duration timeout =
-          view.state() == MirrorView.State.BEHIND || view.peerRole() == null
-              ? TROUBLE_TIMEOUT
-              : STALL_TIMEOUT;
+      Duration timeout = looksHealthy(view) ? STALL_TIMEOUT : TROUBLE_TIMEOUT;
       if (standstill.compareTo(timeout) >= 0) {
         throw failure(
             view,
@@ -116,6 +118,13 @@ final class MirrorWatch {
       report(needsAdvice ? view.advice() : MirrorWords.activity(view).orElse(""));
       pause.accept(POLL_INTERVAL);
     }
+  }
+
+  /** A state that only a later release knows doesn't count as healthy. */
+  private static boolean looksHealthy(MirrorView view) {
+    return view.peerRole() != null
+        && Stream.of(MirrorView.State.OK, MirrorView.State.COPYING, MirrorView.State.SWITCHING)
+            .anyMatch(view.state()::is);
   }
 
   /** How far the work has come. */

@@ -1,9 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.PeriodOptions;
-import io.sandrift.volume.mirroring.MirrorView;
-import io.sandrift.volume.mirroring.PairView;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +40,7 @@ final class MirrorWords {
   /** The state, or the cause where that says more than "behind". */
   static String state(MirrorView view) {
     String cause = view.cause();
-    return cause == null || view.state() != MirrorView.State.BEHIND || cause.equals("lagging")
+    return cause == null || !view.state().is(MirrorView.State.BEHIND) || cause.equals("lagging")
         ? view.state().toString()
         : cause;
   }

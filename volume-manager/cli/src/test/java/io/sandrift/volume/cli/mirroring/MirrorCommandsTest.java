@@ -8,8 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.mirrors.PairTokenView;
+import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.mirroring.PairView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MirrorCommandsTest {
 
   private static final PairView EAST =
-      new PairView("east", "west", List.of("https://192.0.2.1:8480"), 0, 0, 0, "");
+      new PairView("east", "west", List.of("https://192.0.2.1:8480"), 0, 0, 0, "", null);
   private static final String SHOP = "GET /v1/mirrors/shop";
   private static final String PROMOTE = "POST /v1/mirrors/shop/promote";
 
@@ -70,7 +71,7 @@ class MirrorCommandsTest {
 
   @Test
   void aTokenNamesThePairThatItMayReplace() {
-    site.answer("POST /v1/pair-tokens", new MirrorApi.PairToken("abc", ScriptedSite.SYNCED));
+    site.answer("POST /v1/pair-tokens", new PairTokenView("abc", ScriptedSite.SYNCED));
 
     assertThat(site.run("token", "--replace", "west").out()).isEqualToIgnoringNewLines("abc");
     assertThat(site.requests().get("POST /v1/pair-tokens")).hasToString("{\"replaces\":\"west\"}");

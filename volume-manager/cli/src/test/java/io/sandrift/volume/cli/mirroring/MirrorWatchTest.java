@@ -73,11 +73,19 @@ class MirrorWatchTest {
   }
 
   @Test
+  void anUnknownStateDoesNotCountAsHealthy() {
+    site.answer(SHOP, copying(1).put("state", "paused"));
+
+    assertThatThrownBy(watch::untilCopied).hasMessageContaining("no progress");
+    assertThat(elapsed).isEqualTo(MirrorWatch.TROUBLE_TIMEOUT);
+  }
+
+  @Test
   void aRoundThatBeganBeforeTheCommandDoesNotEndASync() {
     site.answer("POST /v1/mirrors/shop/sync", shop());
     site.answer(SHOP, shop(), syncedAfter(20), syncedAfter(23));
 
-    assertThat(watch.untilSynced().syncedAt()).isEqualTo(SYNCED.plusSeconds(23));
+    assertThat(watch.untilSynced().value().syncedAt()).isEqualTo(SYNCED.plusSeconds(23));
   }
 
   @Test

@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -46,16 +48,16 @@ final class ScriptedSite implements AutoCloseable {
 
   /** A healthy mirror of two volumes, with a lag of 21 s. */
   static ObjectNode mirror(String name, MirrorRole role, MirrorRole peerRole) {
-    return Json.MAPPER.valueToTree(
+    return AnswerJson.write(
         new MirrorView(
             name,
             "west",
             "east",
-            role,
-            peerRole,
+            OpenEnum.of(role),
+            OpenEnum.of(peerRole),
             1,
             1L,
-            MirrorView.State.OK,
+            OpenEnum.of(MirrorView.State.OK),
             null,
             "",
             List.of(),

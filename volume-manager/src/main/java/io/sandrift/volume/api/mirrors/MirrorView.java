@@ -1,11 +1,13 @@
-package io.sandrift.volume.mirroring;
+package io.sandrift.volume.api.mirrors;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +32,27 @@ import org.jspecify.annotations.Nullable;
  * @param verified when the last comparison ended; null if none has
  * @param differingBytes what that comparison found
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
+@AnswerOf({
+  "POST /v1/mirrors",
+  "GET /v1/mirrors/{mirror}",
+  "PUT /v1/mirrors/{mirror}/properties",
+  "POST /v1/mirrors/{mirror}/adopt",
+  "POST /v1/mirrors/{mirror}/demote",
+  "POST /v1/mirrors/{mirror}/promote",
+  "POST /v1/mirrors/{mirror}/prune",
+  "POST /v1/mirrors/{mirror}/release",
+  "POST /v1/mirrors/{mirror}/sync",
+  "POST /v1/mirrors/{mirror}/verify"
+})
 public record MirrorView(
     String name,
     String site,
     String pair,
-    MirrorRole role,
-    @Nullable MirrorRole peerRole,
+    OpenEnum<MirrorRole> role,
+    @Nullable OpenEnum<MirrorRole> peerRole,
     long epoch,
     @Nullable Long peerEpoch,
-    State state,
+    OpenEnum<State> state,
     @Nullable String cause,
     String advice,
     List<Problem> problems,
@@ -57,11 +70,16 @@ public record MirrorView(
     @Nullable Instant verified,
     long differingBytes) {
 
-  /** Servers of 0.7 send none of these three. */
-  public MirrorView {
-    site = Objects.requireNonNullElse(site, "");
-    problems = Objects.requireNonNullElse(problems, List.of());
-    departed = Objects.requireNonNullElse(departed, List.of());
+  /** Whether the other site is known to have this role. */
+  public boolean hasPeerRole(MirrorRole expected) {
+    return peerRole != null && peerRole.is(expected);
+  }
+
+  /** Whether both sites accept writes. The roles decide if only a later release knows the state. */
+  public boolean hasSplitBrain() {
+    return Stream.of(State.values()).anyMatch(state::is)
+        ? state.is(State.SPLIT)
+        : role.is(MirrorRole.ACTIVE) && hasPeerRole(MirrorRole.ACTIVE);
   }
 
   /** A summary of the mirror's health. The commands of 0.7 can't parse any further value. */
@@ -97,7 +115,7 @@ public record MirrorView(
   public record Point(String name, Instant taken, int volumeCount, boolean held) {}
 
   /**
-   * A reason why the mirror's state isn't ok.
+   * A reason why the mirror's state isn't ok. The sites also store it, and send it to each other.
    *
    * @param cause a word for programs, such as {@code unreachable}. Later releases may add more
    * @param advice what is wrong, and which command helps at which site

@@ -1,5 +1,6 @@
-package io.sandrift.volume.mirroring;
+package io.sandrift.volume.api.mirrors;
 
+import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -7,4 +8,5 @@ import java.util.List;
  *
  * @param unmirroredVolumes how many volumes belong to no mirror
  */
+@AnswerOf("GET /v1/mirrors")
 public record MirrorList(List<MirrorView> mirrors, List<PairView> pairs, int unmirroredVolumes) {}

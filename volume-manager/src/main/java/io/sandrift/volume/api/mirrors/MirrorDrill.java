@@ -1,5 +1,6 @@
-package io.sandrift.volume.mirroring;
+package io.sandrift.volume.api.mirrors;
 
+import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -7,4 +8,5 @@ import java.util.List;
  *
  * @param clones their names
  */
+@AnswerOf("POST /v1/mirrors/{mirror}/test")
 public record MirrorDrill(String mirror, MirrorView.Point point, List<String> clones) {}
