@@ -62,6 +62,11 @@ class ArchitectureTest {
   }
 
   @ArchTest
+  static void commandsReadNoJsonFieldByName(JavaClasses classes) {
+    ReadsByName.assertOnlyListedClassesDo(classes);
+  }
+
+  @ArchTest
   static final ArchRule packagesHaveNoCycles =
       slices().matching("io.sandrift.(**)").should().beFreeOfCycles();
 
