@@ -11,8 +11,8 @@ import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.api.balance.PlannerView;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
+import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -144,7 +144,7 @@ record AdminRequests(HostPort admin) {
   }
 
   MirrorView mirror(String name) throws IOException {
-    return Json.read(fetch("/v1/mirrors/" + name), MirrorView.class);
+    return AnswerJson.read(get("/v1/mirrors/" + name), MirrorView.class);
   }
 
   /** The value of a metric without labels. */
