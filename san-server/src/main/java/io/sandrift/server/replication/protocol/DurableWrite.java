@@ -63,7 +63,7 @@ final class DurableWrite {
   /** Asks the members to sync the write with this number, which has just been sent. */
   void syncMembers(long number) {
     for (SecondaryLink member : set.members()) {
-      if (isPossible && !usesLogs && member.isCounted) {
+      if (isPossible && !usesLogs && member.isCounted()) {
         awaited++;
         replica
             .environment()

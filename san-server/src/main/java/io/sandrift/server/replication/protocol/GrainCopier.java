@@ -181,14 +181,14 @@ final class GrainCopier {
     }
 
     private void hasRead(@Nullable Content content) {
-      if (content == null && member.isCounted && !member.isLost) {
+      if (content == null && member.membership() == LinkMembership.COUNTED) {
         // The primary's replica has failed, and the member has all acknowledged writes.
         primaryRole.stepDown();
         then.ended(Result.FAILED, null);
       } else if (content == null || member.isClosed()) {
-        member.hasFailed = true;
+        member.noteFailure();
         fail();
-      } else if (member.isCounted && !content.isLastPart()) {
+      } else if (member.isCounted() && !content.isLastPart()) {
         // Between two parts the member's snapshots may be inconsistent, and an in-sync member could
         // take over at that moment. So it must be removed from the in-sync set first.
         fail();
@@ -210,7 +210,7 @@ final class GrainCopier {
     /** Damage may also lie in a later part, while an earlier one already changes the layers. */
     private boolean mustInspectFirst(Content first) {
       return mayRepair
-          && (first.isDamaged() || (!first.isLastPart() && !member.isNew))
+          && (first.isDamaged() || (!first.isLastPart() && !member.isNew()))
           && member.isCatchingUp();
     }
 
@@ -226,9 +226,9 @@ final class GrainCopier {
     }
 
     private void sendUnlessNeeded(Set<ServerId> unread) {
-      if (!member.isNew && (unread.contains(member.server) || unread.contains(replica.self()))) {
+      if (!member.isNew() && (unread.contains(member.server) || unread.contains(replica.self()))) {
         // The member may have the only good blocks, so it resyncs later.
-        member.hasFailed = true;
+        member.noteFailure();
         fail();
       } else {
         read(null);
@@ -240,7 +240,7 @@ final class GrainCopier {
         read(content);
       } else if (answer == Answer.Plain.DONE) {
         ReplicaStorage store = replica.store();
-        if (!member.isCounted) {
+        if (!member.isCounted()) {
           member.undamagedGrains.set(
               store.grainAt(grain.offset()), store.grainAt(grain.end() - 1) + 1, isSound);
         }

@@ -37,7 +37,7 @@ final class LeaseCheck {
   long validUntil(long now) {
     long left = Leases.LEASE_DURATION;
     for (SecondaryLink member : members) {
-      if (member.isCounted) {
+      if (member.isCounted()) {
         LeaseTerm lease = member.usableLease();
         left =
             replica.hasLeases() && lease != null && lease.holds(now)
@@ -97,7 +97,7 @@ final class LeaseCheck {
 
   private boolean isSure(long renewal) {
     for (SecondaryLink member : members) {
-      if (member.isCounted && !assures(member.usableLease(), renewal)) {
+      if (member.isCounted() && !assures(member.usableLease(), renewal)) {
         return false;
       }
     }
@@ -114,9 +114,8 @@ final class LeaseCheck {
       return;
     }
     for (SecondaryLink member : members) {
-      if (member.isCounted && member.awaitedRenewal < needed && member.usableLease() != null) {
-        member.awaitedRenewal = needed;
-        replica.renewals().renewSoon(member.server, replica);
+      if (member.isCounted() && member.usableLease() != null) {
+        member.requestRenewal(needed);
       }
     }
   }

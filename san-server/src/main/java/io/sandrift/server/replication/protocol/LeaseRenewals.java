@@ -214,7 +214,7 @@ final class LeaseRenewals {
     PrimaryRole primaryRole = replica.leading();
     SecondaryLink member = primaryRole == null ? null : primaryRole.membership().member(server);
     if (primaryRole != null && member != null && !member.hasGrantedAfter(askedAt)) {
-      member.isSilent = true;
+      member.noteSilence();
       primaryRole.lost(member);
     }
   }

@@ -143,10 +143,10 @@ public final class PrimaryRole {
   }
 
   private static boolean isMemberIdle(SecondaryLink member) {
-    if (member.isCounted) {
-      return !member.isLost && member.step == SecondaryLink.Step.COMPLETE;
+    if (member.isCounted()) {
+      return member.isUpToDate();
     }
-    return member.step == SecondaryLink.Step.OPENING
+    return member.step() == ResyncStep.OPENING
         || (member.backlog.isStalled() && member.backlog.inFlight() == 0);
   }
 
@@ -283,7 +283,7 @@ public final class PrimaryRole {
    */
   void copyAgain(Range range) {
     membership.closeResyncing(
-        member -> member.step == SecondaryLink.Step.OPENING || resyncing.rollBack(member, range));
+        member -> member.step() == ResyncStep.OPENING || resyncing.rollBack(member, range));
   }
 
   /** See {@link RangeComparison}. */
@@ -520,7 +520,7 @@ public final class PrimaryRole {
     public boolean refuses(boolean isFullHere) {
       long others =
           membership.members().stream()
-              .filter(member -> member.isCounted && !member.isLost)
+              .filter(member -> member.membership() == LinkMembership.COUNTED)
               .count();
       return others > 0
           && (others < request.minInSync
@@ -634,7 +634,7 @@ public final class PrimaryRole {
     ServerId next = whole != null ? whole : stillSettling();
     if (next != null) {
       release(next, false);
-    } else if (membership.members().stream().anyMatch(member -> member.isCounted)) {
+    } else if (membership.members().stream().anyMatch(SecondaryLink::isCounted)) {
       replica.stopLeading("its own copy has failed");
     }
   }
@@ -703,7 +703,7 @@ public final class PrimaryRole {
   /** If false, {@link #grainsToCopy} and {@link #grainsWithoutSpace} are empty. */
   public boolean hasResyncs() {
     for (SecondaryLink member : membership.members()) {
-      if (!member.isCounted || member.backlog.isStalled()) {
+      if (!member.isCounted() || member.backlog.isStalled()) {
         return true;
       }
     }
@@ -714,8 +714,8 @@ public final class PrimaryRole {
   public Map<ServerId, Integer> grainsToCopy() {
     Map<ServerId, Integer> grains = new HashMap<>();
     for (SecondaryLink member : membership.members()) {
-      if (!member.isCounted
-          && member.step != SecondaryLink.Step.OPENING
+      if (!member.isCounted()
+          && member.step() != ResyncStep.OPENING
           && !member.backlog.isStalled()) {
         grains.put(member.server, member.backlog.size());
       }
@@ -749,7 +749,7 @@ public final class PrimaryRole {
   private @Nullable ServerId stillSettling() {
     for (ServerId server : replica.entry().inSync()) {
       SecondaryLink member = membership.member(server);
-      if (member != null && !member.isLost) {
+      if (member != null && !member.isLost()) {
         return server;
       }
     }
@@ -758,10 +758,7 @@ public final class PrimaryRole {
 
   private boolean mayLead(ServerId server) {
     SecondaryLink member = membership.member(server);
-    return member != null
-        && !member.isLost
-        && member.step == SecondaryLink.Step.COMPLETE
-        && replica.entry().inSync().contains(server);
+    return member != null && member.isUpToDate() && replica.entry().inSync().contains(server);
   }
 
   /**

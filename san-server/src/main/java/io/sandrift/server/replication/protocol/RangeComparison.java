@@ -72,7 +72,7 @@ final class RangeComparison {
 
   private void gather(Runnable then) {
     primaryRole.membership().members().stream()
-        .filter(member -> member.isCounted)
+        .filter(SecondaryLink::isCounted)
         .forEach(members::add);
     Countdown left = new Countdown(then);
     if (areAllWhole()) {
@@ -109,13 +109,7 @@ final class RangeComparison {
   }
 
   private boolean areAllWhole() {
-    return !primaryRole.isOver()
-        && members.stream()
-            .allMatch(
-                member ->
-                    member.step == SecondaryLink.Step.COMPLETE
-                        && !member.isLost
-                        && !member.isClosed());
+    return !primaryRole.isOver() && members.stream().allMatch(SecondaryLink::isUpToDate);
   }
 
   private void judge() {

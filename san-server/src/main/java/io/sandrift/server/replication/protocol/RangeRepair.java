@@ -177,11 +177,11 @@ final class RangeRepair {
     void askMembers() {
       while (needsMoreSectors() && members.hasNext()) {
         SecondaryLink member = members.next();
-        if (member.step == SecondaryLink.Step.COMPLETE && !member.isLost && !member.isClosed()) {
+        if (member.isUpToDate()) {
           ask(member, answer -> memberAnswered(member.server, answer));
           return;
         }
-        haveMembersAnswered &= !member.isCounted;
+        haveMembersAnswered &= !member.isCounted();
       }
       askOldCopies();
     }

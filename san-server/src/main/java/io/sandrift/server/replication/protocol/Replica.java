@@ -261,7 +261,11 @@ public final class Replica {
         : "it leads, but the entry names " + entry.primary();
   }
 
-  private void goOutOfService(String brokenInvariant) {
+  /**
+   * Ends this replica's role because of a bug. To the other replicas this is like a crash: no
+   * further request is acknowledged here, and one of them takes over.
+   */
+  void goOutOfService(String brokenInvariant) {
     isOutOfService = true;
     wake();
     endRoles("is out of service");
@@ -464,7 +468,7 @@ public final class Replica {
     boolean isLinked =
         primaryRole != null
             ? primaryRole.membership().members().stream()
-                .allMatch(member -> !member.isCounted || member.step == SecondaryLink.Step.COMPLETE)
+                .allMatch(member -> !member.isCounted() || member.step() == ResyncStep.COMPLETE)
             : following != null && following.isWhole;
     return !isLinked && isSureMember() && now() - openedAt < STARTUP_GRACE * stretch();
   }

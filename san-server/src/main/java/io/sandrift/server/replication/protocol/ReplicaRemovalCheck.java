@@ -78,7 +78,7 @@ final class ReplicaRemovalCheck {
   private boolean mayHelp(ServerId server) {
     SecondaryLink link = primaryRole.membership().member(server);
     return !replica.environment().hasLeft(server)
-        && (link == null || !link.isNew || link.isCounted);
+        && (link == null || !link.isNew() || link.isCounted());
   }
 
   private @Nullable Pass current() {
@@ -136,8 +136,8 @@ final class ReplicaRemovalCheck {
       this.leaving = leaving;
       this.staying = staying;
       for (SecondaryLink member : primaryRole.membership().members()) {
-        if (member.step == SecondaryLink.Step.COMPLETE
-            && replica.now() - member.resyncedAt < MAX_RESYNC_AGE) {
+        if (member.step() == ResyncStep.COMPLETE
+            && replica.now() - member.resyncedAt() < MAX_RESYNC_AGE) {
           unchecked.removeAll(member.undamagedGrains);
         }
       }

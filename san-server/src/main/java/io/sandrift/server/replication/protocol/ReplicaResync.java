@@ -50,7 +50,7 @@ final class ReplicaResync {
    */
   void begin(SecondaryLink member, List<Range> unfinished) {
 
-    boolean isJoining = !member.isCounted;
+    boolean isJoining = !member.isCounted();
     long askedAt = now();
     long memberTimeout = isResumed ? RESUME_TIMEOUT : SecondaryLink.TIMEOUT;
     member.ask(
@@ -61,14 +61,15 @@ final class ReplicaResync {
             replica.entry(),
             replica.copy().record().cleared(),
             replica.ids().known()),
-        member.isCounted ? memberTimeout : TIMEOUT,
+        member.isCounted() ? memberTimeout : TIMEOUT,
         answer -> {
           if (isJoining) {
             replica.host().joins().ended(member.server, replica, answer, now() - askedAt);
           }
           if (answer instanceof Answer.Opened opened) {
             opened(member, opened, unfinished);
-          } else if (answer == Answer.Plain.OPENING && member.isCounted && !member.isLost) {
+          } else if (answer == Answer.Plain.OPENING
+              && member.membership() == LinkMembership.COUNTED) {
             begin(member, unfinished);
           } else {
             primaryRole.lost(member);
@@ -77,21 +78,20 @@ final class ReplicaResync {
   }
 
   private void opened(SecondaryLink member, Answer.Opened opened, List<Range> unfinished) {
-    if (member.isCounted && (opened.record().isNone() || opened.record().isUnsure())) {
+    if (member.isCounted() && (opened.record().isNone() || opened.record().isUnsure())) {
       // The replica was complete when it settled, and has lost power since.
       primaryRole.lost(member);
       return;
     }
-    if (member.isCounted && isResumed && !differing(opened).isEmpty()) {
+    if (member.isCounted() && isResumed && !differing(opened).isEmpty()) {
       // The replica may have a write that never reached the primary's own.
       primaryRole.lost(member);
       return;
     }
-    member.process = opened.process();
-    member.isNew = opened.record().isNone();
-    member.lease = replica.leases().from(new ServerRun(member.server, opened.process()), now());
-    member.step = SecondaryLink.Step.COPYING;
-    if (member.isCounted) {
+    if (!member.beginCopying(opened)) {
+      return;
+    }
+    if (member.isCounted()) {
       unfinished.forEach(member.backlog::add);
       writes.opened(member);
     } else {
@@ -104,7 +104,7 @@ final class ReplicaResync {
     GrainSet differing = differing(opened);
     GrainSet allocated = replica.store().allocatedAmong(differing);
     GrainSet empty = differing.without(allocated);
-    member.backlog.begin(allocated, opened.marks(), member.isNew);
+    member.backlog.begin(allocated, opened.marks(), member.isNew());
     // These writes began before the link was open, and reach the primary's replica later.
     ranges.taken().forEach(member.backlog::add);
     GrainSet skipped = empty.copy();
@@ -159,12 +159,12 @@ final class ReplicaResync {
   }
 
   private void proceed(SecondaryLink member) {
-    while (member.backlog.inFlight() < MAX_IN_FLIGHT && !member.isClosed() && !member.isLost) {
+    while (member.backlog.inFlight() < MAX_IN_FLIGHT && member.isActive()) {
       ResyncBacklog.Next next = member.backlog.next(now(), longestRun(member));
       if (next == null) {
         break;
       }
-      if (member.isCounted) {
+      if (member.isCounted()) {
         // Client requests wait for these grains, so they bypass the resync queue.
         copy(member, next, sent -> {});
       } else {
@@ -178,15 +178,10 @@ final class ReplicaResync {
                 ended -> copy(member, next, ended));
       }
     }
-    if (member.backlog.isEmpty()
-        && member.step == SecondaryLink.Step.COPYING
-        && !member.isClosed()) {
-      if (member.isCounted
-          || member.isSynced
-          || !replica.rules().has(SafetyRule.RESYNCS_END_WITH_A_FLUSH)) {
+    if (member.backlog.isEmpty() && member.step() == ResyncStep.COPYING && !member.isClosed()) {
+      if (!member.needsLongSync()) {
         complete(member);
-      } else if (!member.isSyncing) {
-        member.isSyncing = true;
+      } else if (member.longSync() == LongSync.NOT_STARTED && member.beginLongSync()) {
         // Data that the primary wrote as the only replica have no marks, so it syncs them lest it
         // lose them later. If the sync fails, the resync continues: it is needed all the more.
         replica.copy().sync(isDone -> sync(member));
@@ -199,7 +194,7 @@ final class ReplicaResync {
    * in-sync set.
    */
   private int longestRun(SecondaryLink member) {
-    return !member.isCounted
+    return !member.isCounted()
         ? replica.environment().longestRun(replica.partition(), member.server)
         : 1;
   }
@@ -211,7 +206,7 @@ final class ReplicaResync {
    * @return false if the resync is past its copying step
    */
   boolean rollBack(SecondaryLink member, Range written) {
-    if (member.step != SecondaryLink.Step.COPYING) {
+    if (member.step() != ResyncStep.COPYING) {
       return false;
     }
     for (Range grain : copier.grainsOf(written)) {
@@ -228,7 +223,7 @@ final class ReplicaResync {
         next.mode(),
         (result, sent) -> {
           ended.accept(sent);
-          if (result == GrainCopier.Result.EQUAL && !member.isCounted) {
+          if (result == GrainCopier.Result.EQUAL && !member.isCounted()) {
             replica.environment().resyncAdvanced(next.count());
           }
           member.backlog.ended(next, result, now());
@@ -249,29 +244,28 @@ final class ReplicaResync {
             replica.partition(), member.link, Message.Clear.Step.SYNC, replica.entry().epoch()),
         SecondaryLink.SYNC_TIMEOUT,
         answer -> {
-          if (answer == Answer.Plain.DONE) {
-            member.isSynced = true;
-            proceed(member);
-          } else {
+          if (answer != Answer.Plain.DONE) {
             primaryRole.lost(member);
+          } else if (member.endLongSync()) {
+            proceed(member);
           }
         });
   }
 
   private void complete(SecondaryLink member) {
-    member.step = SecondaryLink.Step.COMPLETING;
+    if (!member.beginCompleting()) {
+      return;
+    }
     primaryRole.changed();
     member.ask(
         new Message.Complete(
             replica.partition(), member.link, replica.entry(), replica.ids().known()),
-        member.isCounted ? SecondaryLink.SYNC_TIMEOUT : TIMEOUT,
+        member.isCounted() ? SecondaryLink.SYNC_TIMEOUT : TIMEOUT,
         answer -> {
-          if (answer == Answer.Plain.DONE) {
-            member.step = SecondaryLink.Step.COMPLETE;
-            member.resyncedAt = now();
-            primaryRole.completed();
-          } else {
+          if (answer != Answer.Plain.DONE) {
             primaryRole.lost(member);
+          } else if (member.complete()) {
+            primaryRole.completed();
           }
         });
   }

@@ -19,11 +19,7 @@ import org.jspecify.annotations.Nullable;
  * updates ZooKeeper to remove those that fail and to add those that have resynced. One update runs
  * at a time, and is retried until ZooKeeper reports its outcome.
  *
- * <pre>
- *   not linked ──▶ resyncing ──▶ counted ──▶ in the set ──▶ lost ──▶ not linked
- *       ▲             │        (sent)      (ZooKeeper)   (silent)      (ZooKeeper)
- *       └─────────────┘
- * </pre>
+ * <p>{@link LinkMembership} draws the states that a link passes through meanwhile.
  */
 final class ReplicaSet {
 
@@ -35,9 +31,6 @@ final class ReplicaSet {
 
   /** The pause before the next link if the member's store was full, or has failed. */
   private static final long REOPEN_DELAY_AFTER_FAILURE = Duration.ofSeconds(5).toNanos();
-
-  /** A member counts as lost once its lease has been expired for this long. */
-  private static final long GRACE = Duration.ofMillis(250).toNanos();
 
   /** A primary that gets no prompt answer from anybody for so long hands over. */
   private static final long ISOLATION_TIMEOUT = Duration.ofSeconds(1).toNanos();
@@ -83,7 +76,7 @@ final class ReplicaSet {
    */
   boolean isGrowing() {
     for (SecondaryLink member : members.values()) {
-      if (member.step.compareTo(SecondaryLink.Step.COPYING) > 0
+      if (member.step().hasReached(ResyncStep.COMPLETING)
           && !replica.entry().inSync().contains(member.server)) {
         return true;
       }
@@ -99,7 +92,7 @@ final class ReplicaSet {
   /** Whether all replicas are in sync, and answer. */
   boolean isComplete() {
     for (SecondaryLink member : members.values()) {
-      if (member.isLost || member.step != SecondaryLink.Step.COMPLETE) {
+      if (!member.isUpToDate()) {
         return false;
       }
     }
@@ -112,7 +105,7 @@ final class ReplicaSet {
    */
   boolean isSteady() {
     for (SecondaryLink member : members.values()) {
-      if (member.awaitsAnswer() || member.lease == null || member.withoutLeaseSince != 0) {
+      if (member.awaitsAnswer() || !member.hadLeaseAtLastCheck()) {
         return false;
       }
     }
@@ -123,9 +116,9 @@ final class ReplicaSet {
   List<TickSchedule.Grant> leases() {
     List<TickSchedule.Grant> leases = new ArrayList<>(members.size());
     for (SecondaryLink member : members.values()) {
-      if (member.lease != null) {
-        ServerRun run = new ServerRun(member.server, member.process);
-        leases.add(new TickSchedule.Grant(run, member.lease, true));
+      LeaseTerm lease = member.lease();
+      if (lease != null) {
+        leases.add(new TickSchedule.Grant(member.run(), lease, true));
       }
     }
     return leases;
@@ -151,8 +144,8 @@ final class ReplicaSet {
     if (member.isClosed()) {
       return;
     }
-    if (member.isCounted && replica.rules().has(SafetyRule.LOST_MEMBERS_ARE_TAKEN_OUT_FIRST)) {
-      member.isLost = true;
+    if (member.isCounted() && replica.rules().has(SafetyRule.LOST_MEMBERS_ARE_TAKEN_OUT_FIRST)) {
+      member.lose();
     } else {
       close(member);
     }
@@ -165,10 +158,7 @@ final class ReplicaSet {
    */
   void heard(ServerId server, long process) {
     SecondaryLink member = members.get(server);
-    if (member != null
-        && member.step != SecondaryLink.Step.OPENING
-        && !member.isLost
-        && member.process != process) {
+    if (member != null && member.isEstablished() && !member.wasAcceptedBy(process)) {
       lost(member);
     } else if (suspectSince != 0) {
       change();
@@ -185,10 +175,10 @@ final class ReplicaSet {
 
   void tick(long now) {
     for (SecondaryLink member : new ArrayList<>(members.values())) {
-      if (!member.isLost && (member.isOverdue() || hasNoLease(member, now))) {
-        member.isSilent = true;
+      if (member.isActive() && (member.isOverdue() || member.checkLeaseOverdue(now))) {
+        member.noteSilence();
         lost(member);
-      } else if (!member.isLost && !isChanging && isExcludedAsSlow(member.server)) {
+      } else if (member.isActive() && !isChanging && isExcludedAsSlow(member.server)) {
         lost(member);
       }
     }
@@ -221,7 +211,7 @@ final class ReplicaSet {
   private boolean isExcludedAsSlow(ServerId server) {
     int others = 1;
     for (SecondaryLink member : members.values()) {
-      if (!member.isLost
+      if (!member.isLost()
           && !member.server.equals(server)
           && replica.entry().inSync().contains(member.server)) {
         others++;
@@ -229,22 +219,6 @@ final class ReplicaSet {
     }
     return !replica.copy().hasFailed()
         && replica.environment().isExcludedAsSlow(replica.partition(), server, others);
-  }
-
-  private boolean hasNoLease(SecondaryLink member, long now) {
-    if (member.lease == null || member.lease.holds(now)) {
-      member.withoutLeaseSince = 0;
-      return false;
-    }
-    if (member.withoutLeaseSince == 0) {
-      member.withoutLeaseSince = replica.environment().runningTime();
-    }
-    // A lease may have expired during a pause of this server, which then hasn't asked for it.
-    return replica.environment().hasTimedOut(member.server, member.withoutLeaseSince, GRACE)
-        && !replica
-            .renewals()
-            .contacts()
-            .hasJustGranted(new ServerRun(member.server, member.process));
   }
 
   /** Requests that these servers hold the partition. */
@@ -290,7 +264,7 @@ final class ReplicaSet {
     PeerDelays delays = replica.renewals().delays();
     ServerId silent =
         members.values().stream()
-            .filter(member -> member.isLost && member.isSilent && !member.hasFailed)
+            .filter(member -> member.isLost() && member.isSilent() && !member.hasFailed())
             .map(member -> member.server)
             .filter(server -> replica.entry().inSync().contains(server) && delays.mayLead(server))
             .findFirst()
@@ -330,7 +304,7 @@ final class ReplicaSet {
   private @Nullable PartitionState wanted(PartitionState entry) {
     Set<ServerId> gone = new HashSet<>();
     for (SecondaryLink member : members.values()) {
-      if (member.isLost) {
+      if (member.isLost()) {
         gone.add(member.server);
       }
     }
@@ -344,14 +318,14 @@ final class ReplicaSet {
       // could otherwise still succeed.
       return entry.without(gone);
     }
-    SecondaryLink.Step whole =
+    ResyncStep whole =
         replica.rules().has(SafetyRule.MEMBERS_ARE_WHOLE)
-            ? SecondaryLink.Step.COMPLETE
-            : SecondaryLink.Step.COPYING;
+            ? ResyncStep.COMPLETE
+            : ResyncStep.COPYING;
     for (SecondaryLink member : members.values()) {
-      if (member.step.compareTo(whole) >= 0 && !entry.inSync().contains(member.server)) {
-        if (replica.rules().has(SafetyRule.AN_ADDITION_COUNTS_ONCE_SENT)) {
-          member.isCounted = true;
+      if (member.step().hasReached(whole) && !entry.inSync().contains(member.server)) {
+        if (replica.rules().has(SafetyRule.AN_ADDITION_COUNTS_ONCE_SENT) && !member.count()) {
+          return null;
         }
         return entry.with(member.server);
       }
@@ -366,8 +340,11 @@ final class ReplicaSet {
     List<SecondaryLink> out = new ArrayList<>();
     for (SecondaryLink member : members.values()) {
       if (entry.inSync().contains(member.server)) {
-        member.isCounted = true;
-      } else if (member.isCounted || !entry.replicas().contains(member.server)) {
+        // A lost member stays lost, even if an addition that was sent earlier has succeeded.
+        if (!member.isLost() && !member.count()) {
+          return;
+        }
+      } else if (member.isCounted() || !entry.replicas().contains(member.server)) {
         out.add(member);
       }
     }
@@ -376,7 +353,7 @@ final class ReplicaSet {
           && !members.containsKey(server)
           && replica.rules().has(SafetyRule.LOST_MEMBERS_ARE_TAKEN_OUT_FIRST)
           && replica.rules().has(SafetyRule.AN_ADDITION_COUNTS_ONCE_SENT)) {
-        open(server, true).isLost = true;
+        open(server, true).lose();
       }
     }
     out.forEach(this::close);
@@ -387,10 +364,10 @@ final class ReplicaSet {
     PartitionState entry = replica.entry();
     int linked = 1;
     for (SecondaryLink member : members.values()) {
-      if (member.isCounted && !entry.replicas().contains(member.server)) {
+      if (member.isCounted() && !entry.replicas().contains(member.server)) {
         return "it counts " + member.server + ", which has no replica";
       }
-      linked += member.isCounted && entry.inSync().contains(member.server) ? 1 : 0;
+      linked += member.isCounted() && entry.inSync().contains(member.server) ? 1 : 0;
     }
     return linked == entry.inSync().size()
         ? null
@@ -408,7 +385,7 @@ final class ReplicaSet {
    */
   void closeResyncing(Predicate<SecondaryLink> mayProceed) {
     for (SecondaryLink member : new ArrayList<>(members.values())) {
-      if (!member.isCounted && !mayProceed.test(member)) {
+      if (!member.isCounted() && !mayProceed.test(member)) {
         close(member);
       }
     }
@@ -416,10 +393,9 @@ final class ReplicaSet {
 
   private void close(SecondaryLink member) {
     members.remove(member.server, member);
-    member.isCounted = false;
     reopenAt.put(
         member.server,
-        replica.now() + (member.hasFailed ? REOPEN_DELAY_AFTER_FAILURE : REOPEN_DELAY));
+        replica.now() + (member.hasFailed() ? REOPEN_DELAY_AFTER_FAILURE : REOPEN_DELAY));
     member.close();
     primaryRole.closed(member);
   }

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * The primary's writes in flight. Each goes to all members first, and to the primary's own replica
  * when all have answered. So no read at the primary returns a write that a failover could still
  * lose.
+ *
+ * <p>The state of a write has two parts: {@link LocalWrite} and {@link Refusal}. An illegal
+ * transition is a bug, and takes the replica out of service before the write is acknowledged. So
+ * does a write that wouldn't wait for every member of the in-sync set.
  */
 final class ReplicatedWrites {
   /** Decides about a write for which an in-sync replica has no space. */
@@ -43,6 +47,41 @@ final class ReplicatedWrites {
     void rollBack(List<SecondaryLink> members, Runnable then);
   }
 
+  /**
+   * How far a write has come at the primary's own replica.
+   *
+   * <pre>
+   *   WAITING ──all members have answered, none has refused──▶ WRITING ──any result──▶ ENDED
+   * </pre>
+   */
+  private enum LocalWrite {
+    WAITING,
+    WRITING,
+    ENDED;
+
+    boolean mayBecome(LocalWrite next) {
+      return next.ordinal() == ordinal() + 1;
+    }
+  }
+
+  /**
+   * Whether a write is refused because an in-sync replica is full, and how far it is undone.
+   *
+   * <pre>
+   *   NONE ──no space──▶ REFUSED ──all have answered──▶ ROLLING_BACK ──range copied──▶ ROLLED_BACK
+   * </pre>
+   */
+  private enum Refusal {
+    NONE,
+    REFUSED,
+    ROLLING_BACK,
+    ROLLED_BACK;
+
+    boolean mayBecome(Refusal next) {
+      return next.ordinal() == ordinal() + 1;
+    }
+  }
+
   private final class InFlightWrite {
     private final Message.Write write;
     private final Consumer<ReplicaStorage.Written> then;
@@ -57,10 +96,10 @@ final class ReplicatedWrites {
     /** What {@link ReplicaStorage#prepare} has returned, until it is written or abandoned. */
     private @Nullable Content prepared;
 
-    private boolean isHere;
-    private boolean isRefused;
-    private boolean isRollingBack;
-    private boolean isRolledBack;
+    private LocalWrite local = LocalWrite.WAITING;
+    private Refusal refusal = Refusal.NONE;
+
+    /** The result at the primary's replica, once the local write has ended. */
     private ReplicaStorage.@Nullable Written written;
 
     private InFlightWrite(
@@ -98,11 +137,18 @@ final class ReplicatedWrites {
         member.backlog.foundNoSpace(write.range(), replica.now());
         return true;
       }
-      if (!member.isCounted || member.isLost || !whenFull.refuses(false)) {
+      if (member.membership() != LinkMembership.COUNTED || !whenFull.refuses(false)) {
         return false;
       }
-      isRefused = true;
+      noteRefusal();
       return true;
+    }
+
+    /** Several replicas may be full, and only the first changes the state. */
+    private void noteRefusal() {
+      if (refusal == Refusal.NONE) {
+        become(Refusal.REFUSED);
+      }
     }
 
     private Message.Write over(SecondaryLink member) {
@@ -139,16 +185,24 @@ final class ReplicatedWrites {
     }
 
     private void proceed() {
-      if (awaited.isEmpty() && !isHere && !isRefused) {
+      if (awaited.isEmpty() && local == LocalWrite.WAITING && refusal == Refusal.NONE) {
         writeHere();
       }
-      if (!awaited.isEmpty() || (isHere && written == null)) {
+      if (!awaited.isEmpty() || local == LocalWrite.WRITING) {
         return;
       }
-      if (isRefused && !isRolledBack) {
-        rollBack();
-      } else if (inFlight.remove(this)) {
-        then.accept(isRefused ? ReplicaStorage.Written.FULL : Objects.requireNonNull(written));
+      switch (refusal) {
+        case NONE -> finish(Objects.requireNonNull(written));
+        case REFUSED -> rollBack();
+        case ROLLING_BACK -> {}
+        case ROLLED_BACK -> finish(ReplicaStorage.Written.FULL);
+      }
+    }
+
+    /** A local write that ends synchronously makes {@link #proceed} call this twice. */
+    private void finish(ReplicaStorage.Written result) {
+      if (inFlight.remove(this)) {
+        then.accept(result);
       }
     }
 
@@ -157,44 +211,68 @@ final class ReplicatedWrites {
      * resync its range.
      */
     private void rollBack() {
-      if (isRollingBack) {
-        return;
+      if (become(Refusal.ROLLING_BACK)) {
+        abandon(SafetyRule.REFUSED_RECORDS_ARE_REVOKED, this::rollBackAtMembers);
       }
-      isRollingBack = true;
-      abandon(SafetyRule.REFUSED_RECORDS_ARE_REVOKED, this::rollBackAtMembers);
     }
 
     private void rollBackAtMembers() {
       if (isOver) {
         return;
       }
-      List<SecondaryLink> counted = members.stream().filter(member -> member.isCounted).toList();
+      List<SecondaryLink> counted = members.stream().filter(SecondaryLink::isCounted).toList();
       whenFull.rollBack(
           counted,
           () -> {
-            isRolledBack = true;
-            counted.stream()
-                .filter(member -> member.isLost && !member.isClosed())
-                .forEach(awaited::add);
-            proceed();
+            if (become(Refusal.ROLLED_BACK)) {
+              counted.stream().filter(SecondaryLink::isLost).forEach(awaited::add);
+              proceed();
+            }
           });
     }
 
     private void writeHere() {
-      isHere = true;
+      if (!become(LocalWrite.WRITING)) {
+        return;
+      }
       Content content = prepared != null ? prepared : prepare();
       prepared = null;
-      replica
-          .copy()
-          .write(
-              write.range(),
-              content,
-              result -> {
-                noteLogged(content.isDurable());
-                written = result;
-                isRefused |= result == ReplicaStorage.Written.FULL && whenFull.refuses(true);
-                proceed();
-              });
+      replica.copy().write(write.range(), content, result -> wroteHere(content, result));
+    }
+
+    private void wroteHere(Content content, ReplicaStorage.Written result) {
+      if (!become(LocalWrite.ENDED)) {
+        return;
+      }
+      noteLogged(content.isDurable());
+      written = result;
+      if (result == ReplicaStorage.Written.FULL && whenFull.refuses(true)) {
+        noteRefusal();
+      }
+      proceed();
+    }
+
+    private boolean become(LocalWrite next) {
+      if (!local.mayBecome(next)) {
+        return refuseTransition(next);
+      }
+      local = next;
+      return true;
+    }
+
+    private boolean become(Refusal next) {
+      if (!refusal.mayBecome(next)) {
+        return refuseTransition(next);
+      }
+      refusal = next;
+      return true;
+    }
+
+    private boolean refuseTransition(Enum<?> next) {
+      replica.goOutOfService(
+          "its write %s is %s here, with the refusal %s, and was to become %s"
+              .formatted(write.number(), local, refusal, next));
+      return false;
     }
   }
 
@@ -244,15 +322,20 @@ final class ReplicatedWrites {
             durable,
             then);
     inFlight.add(write);
+    int counted = 0;
     for (SecondaryLink member : members) {
-      boolean isOpen = member.step != SecondaryLink.Step.OPENING && !member.isLost;
       if (member.isCatchingUp() && member.backlog.isStalled() && !content.isEmpty()) {
         if (replica.rules().has(SafetyRule.WRITES_THAT_A_RESYNC_MISSES_ARE_COPIED)) {
           member.backlog.add(range);
         }
-      } else if (isOpen || member.isCounted) {
+      } else if (member.isEstablished() || member.isCounted()) {
         write.awaited.add(member);
+        counted += member.isCounted() ? 1 : 0;
       }
+    }
+    if (mustAwaitInSyncSet() && counted < replica.entry().inSync().size() - 1) {
+      replica.goOutOfService("a write wouldn't wait for every member of the in-sync set");
+      return;
     }
     if (!replica.rules().has(SafetyRule.THE_PRIMARY_WRITES_LAST)) {
       write.writeHere();
@@ -262,7 +345,7 @@ final class ReplicatedWrites {
       write.prepared = write.prepare();
     }
     for (SecondaryLink member : new ArrayList<>(write.awaited)) {
-      if (member.step != SecondaryLink.Step.OPENING && !member.isLost) {
+      if (member.isEstablished()) {
         write.sendTo(member);
       }
     }
@@ -272,11 +355,19 @@ final class ReplicatedWrites {
   /** Not while a link opens: a resumed primary would take its own mark for a difference. */
   private static boolean mayPrepare(InFlightWrite write) {
     for (SecondaryLink member : write.awaited) {
-      if (member.step == SecondaryLink.Step.OPENING) {
+      if (member.step() == ResyncStep.OPENING) {
         return false;
       }
     }
-    return !write.awaited.isEmpty() && !write.isHere;
+    return !write.awaited.isEmpty() && write.local == LocalWrite.WAITING;
+  }
+
+  /**
+   * Whether the protocol's central invariant is checked. A simulation that leaves out a rule must
+   * continue until the data are wrong.
+   */
+  private boolean mustAwaitInSyncSet() {
+    return !isOver && replica.rules() == SafetyRule.Book.ALL;
   }
 
   /** Builds the message that copies a grain to a member. The caller has locked the range. */
@@ -306,6 +397,10 @@ final class ReplicatedWrites {
 
   /** Stops waiting for a member whose link is closed. */
   void closed(SecondaryLink member) {
+    if (mustAwaitInSyncSet() && replica.entry().inSync().contains(member.server)) {
+      replica.goOutOfService("it has closed its link to " + member.server + ", which is in sync");
+      return;
+    }
     for (InFlightWrite write : new ArrayList<>(inFlight)) {
       if (write.awaited.remove(member)) {
         write.proceed();
@@ -318,7 +413,8 @@ final class ReplicatedWrites {
    * it isn't locked.
    */
   boolean isRollingBack(Range range) {
-    return inFlight.stream().anyMatch(each -> each.isRefused && each.write.range().overlaps(range));
+    return inFlight.stream()
+        .anyMatch(each -> each.refusal != Refusal.NONE && each.write.range().overlaps(range));
   }
 
   /** All writes with smaller numbers have ended. */

@@ -44,7 +44,7 @@ final class SuccessorWait {
             && replica.now() - replica.host().startedAt() < RECENT_START;
     return members.stream()
             .filter(this::hasLeft)
-            .anyMatch(member -> hasPaused || (hasRestarted && member.hasRefusedLink))
+            .anyMatch(member -> hasPaused || (hasRestarted && member.hasRefusedLink()))
         && await(timeout);
   }
 
@@ -71,9 +71,9 @@ final class SuccessorWait {
   }
 
   private boolean hasLeft(SecondaryLink member) {
-    return member.isLost
-        && !member.isSilent
-        && !member.hasFailed
+    return member.isLost()
+        && !member.isSilent()
+        && !member.hasFailed()
         && replica.entry().inSync().contains(member.server);
   }
 

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,10 +24,29 @@ class InvariantsTest {
 
   @Test
   void aPrimaryThatDoesNotCountAMemberGivesUp() {
-    Objects.requireNonNull(scene.leading(scene.a).membership().member(scene.b.id)).isCounted =
-        false;
+    scene.leading(scene.a).membership().open(scene.b.id, false);
 
     goesOutOfService(scene.a, scene.replica(scene.a)::tick, "doesn't count every member");
+  }
+
+  @Test
+  void noWriteBeginsWithoutAMemberOfTheSet() {
+    scene.leading(scene.a).membership().open(scene.b.id, false);
+    List<RequestOutcome> outcomes = new ArrayList<>();
+
+    goesOutOfService(
+        scene.a,
+        () -> scene.send(scene.a, scene.entry().epoch(), 1, outcomes::add),
+        "wouldn't wait for every member");
+    assertThat(outcomes).containsExactly(RequestOutcome.MOVED);
+  }
+
+  @Test
+  void noWriteStopsWaitingForAMemberOfTheSet() {
+    PrimaryRole primary = scene.leading(scene.a);
+    SecondaryLink member = primary.membership().member(scene.b.id);
+
+    goesOutOfService(scene.a, () -> primary.closed(member), "which is in sync");
   }
 
   @Test

@@ -211,7 +211,7 @@ class SecondaryReadsTest {
   private static void dropSecondary(OnePartitionFixture scene) {
     PrimaryRole primary = scene.leading(scene.a);
     primary.lost(primary.membership().member(scene.b.id));
-    scene.await(() -> primary.membership().members().stream().noneMatch(link -> link.isCounted));
+    scene.await(() -> primary.membership().members().stream().noneMatch(SecondaryLink::isCounted));
   }
 
   private static void cutOffWithPrimary(OnePartitionFixture scene, SimulatedServer reader) {

@@ -315,7 +315,7 @@ final class SimulatedRestores {
     PartitionState entry = world.entry(partition);
     PrimaryRole primary = world.server(entry.primary()).leading(partition);
     SecondaryLink link = primary == null ? null : primary.membership().member(server.id);
-    return entry.inSync().contains(server.id) || (link != null && link.isCounted);
+    return entry.inSync().contains(server.id) || (link != null && link.isCounted());
   }
 
   private Runnable backUpZooKeeper() {
