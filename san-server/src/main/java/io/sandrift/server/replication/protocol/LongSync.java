@@ -16,6 +16,10 @@ enum LongSync {
   DONE;
 
   boolean mayBecome(LongSync next) {
-    return next.ordinal() == ordinal() + 1;
+    return switch (this) {
+      case NOT_STARTED -> next == RUNNING;
+      case RUNNING -> next == DONE;
+      case DONE -> false;
+    };
   }
 }

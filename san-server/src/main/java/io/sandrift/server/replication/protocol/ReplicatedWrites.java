@@ -60,7 +60,11 @@ final class ReplicatedWrites {
     ENDED;
 
     boolean mayBecome(LocalWrite next) {
-      return next.ordinal() == ordinal() + 1;
+      return switch (this) {
+        case WAITING -> next == WRITING;
+        case WRITING -> next == ENDED;
+        case ENDED -> false;
+      };
     }
   }
 
@@ -78,7 +82,12 @@ final class ReplicatedWrites {
     ROLLED_BACK;
 
     boolean mayBecome(Refusal next) {
-      return next.ordinal() == ordinal() + 1;
+      return switch (this) {
+        case NONE -> next == REFUSED;
+        case REFUSED -> next == ROLLING_BACK;
+        case ROLLING_BACK -> next == ROLLED_BACK;
+        case ROLLED_BACK -> false;
+      };
     }
   }
 

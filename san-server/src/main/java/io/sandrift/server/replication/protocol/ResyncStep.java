@@ -25,7 +25,12 @@ enum ResyncStep {
   COMPLETE;
 
   boolean mayBecome(ResyncStep next) {
-    return next.ordinal() == ordinal() + 1;
+    return switch (this) {
+      case OPENING -> next == COPYING;
+      case COPYING -> next == COMPLETING;
+      case COMPLETING -> next == COMPLETE;
+      case COMPLETE -> false;
+    };
   }
 
   boolean hasReached(ResyncStep other) {

@@ -173,7 +173,8 @@ final class SecondaryLink {
 
   /** The secondary is about to be told that its replica is complete. */
   boolean beginCompleting() {
-    return backlog.isEmpty() && !needsLongSync()
+    boolean isDurable = backlog.isEmpty() && !needsLongSync();
+    return isDurable
         ? become(ResyncStep.COMPLETING)
         : refuse("complete before all grains are copied and synced");
   }
