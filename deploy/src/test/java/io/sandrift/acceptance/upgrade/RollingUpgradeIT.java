@@ -120,6 +120,28 @@ class RollingUpgradeIT {
   }
 
   @Test
+  void aSingleCopyThatEitherVersionHasCreatedGetsSnapshotsThroughTheOther() throws Exception {
+    List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
+    try (RunningCluster cluster = RunningCluster.empty(directory)) {
+      List<Server> servers =
+          List.of(
+              cluster.joinFrom(ClassArchive.options(), "server-1"),
+              cluster.joinFrom(previous, "server-2"));
+      for (int i = 0; i < 6; i++) {
+        String creator = servers.get(i % 2).admin();
+        String other = servers.get(1 - i % 2).admin();
+        String name = "single-" + i;
+        Sandrift.run(
+            "volume", "create", name, "--size", "4MiB", "--replicas", "1", "--admin", creator);
+
+        Sandrift.run("snapshot", "create", name + ":first", "--admin", other);
+
+        assertThat(cluster.sandrift("snapshot", "list", name)).contains("first");
+      }
+    }
+  }
+
+  @Test
   void scrubsFindNothingDuringAnUpgradeAndAfterADowngrade() throws Exception {
     List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
     try (RunningCluster cluster = RunningCluster.empty(directory, "--peer-patience", "2m")) {

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link MapMigration} in the background, which moves partition maps from their old place
- * in ZooKeeper to znodes of their own. Only the server whose id sorts first ({@link
- * Membership#isFirst}) does so, on the thread {@code maps}.
+ * in ZooKeeper, where servers up to 0.7 create them, to znodes of their own. Only the server whose
+ * id sorts first ({@link Membership#isFirst}) does so, on the thread {@code maps}.
  */
 final class MapUpgrade implements AutoCloseable {
 

@@ -19,7 +19,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.placement.PlacementCandidates;
@@ -147,7 +146,6 @@ final class DiskServer implements AutoCloseable {
       LineageSpec spec = LineageSpec.of(volume);
       new PartitionMaps(zookeeper)
           .findOrPlace(spec, () -> cluster.places().place(spec, copies, Map.of()));
-      new MapMigration(zookeeper).advance(catalog.list());
       return volume;
     }
   }

@@ -9,7 +9,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
@@ -105,7 +104,6 @@ final class SimulatedSite {
       LineageSpec spec = LineageSpec.of(volume);
       PartitionMaps all = new PartitionMaps(zookeeper);
       all.findOrPlace(spec, () -> places.place(spec, copies, Map.of()));
-      new MapMigration(zookeeper).advance(catalog.list());
       maps = all.follower(volume.key(), all.find(volume.name()).orElseThrow(), this::noteMap);
     }
     story.tell("%d copies, write-through: %s, %s", copies, isWriteThrough, cluster);

@@ -48,7 +48,6 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionStateWriter;
@@ -637,7 +636,6 @@ class HostingTest {
             () ->
                 Collections.nCopies(
                     SPEC.fixed().partitions(), PartitionState.first(List.of(SELF))));
-    new MapMigration(zookeeper).advance(catalog.list());
     lineages.finish(lineages.begin(List.of(MONDAY), "", any -> {}), Labels.NONE);
     return volume;
   }

@@ -21,7 +21,6 @@ import io.sandrift.volume.lineage.LineageCopy;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
 import java.io.IOException;
@@ -70,7 +69,6 @@ class LegacyLineageMigrationTest {
     new PartitionMaps(zookeeper)
         .findOrPlace(
             LineageSpec.of(db), () -> List.of(PartitionState.first(List.of(new ServerId("a")))));
-    new MapMigration(zookeeper).advance(catalog.list());
     take("old");
     backup = zookeeper.getData().forPath(LineageMembers.path(db.id()));
   }

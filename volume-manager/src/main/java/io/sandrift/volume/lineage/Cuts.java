@@ -258,7 +258,7 @@ final class Cuts {
     decisions.all().forEach(this::carryOut);
   }
 
-  /** A map gets a znode of its own soon after it is placed. */
+  /** Waits until the volume is placed and, if a server up to 0.7 did that, its map has migrated. */
   private void awaitOwnMap(Volume volume) throws Exception {
     long deadline = System.nanoTime() + migrationTimeout.toNanos();
     while (zookeeper.checkExists().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id())) == null) {

@@ -31,10 +31,10 @@ final class PartitionMapJson {
   /** The newest format. A map has it only while some entry is blank. */
   static final int FORMAT = 3;
 
-  /** The format of maps with replicas, of migrated maps and of pointers. */
+  /** The format of maps in a znode of their own, and of pointers. */
   private static final int REPLICAS = 2;
 
-  /** The format of a map without replicas, which all versions read. */
+  /** The format of a map in the old location, which never has replicas. */
   private static final int SINGLE_COPIES = 1;
 
   /** ZooKeeper's default limit for one znode's data (jute.maxbuffer). */
@@ -98,7 +98,7 @@ final class PartitionMapJson {
     return stored.isById() || stored.map().isReplicated() ? REPLICAS : SINGLE_COPIES;
   }
 
-  /** Encodes the pointer that stays beneath a volume's name when its map migrates. */
+  /** Encodes the pointer from a volume's name to its map's own znode. */
   static byte[] pointer(VolumeId map) {
     ObjectNode node =
         Json.MAPPER.createObjectNode().put("format", REPLICAS).put("map", map.toString());

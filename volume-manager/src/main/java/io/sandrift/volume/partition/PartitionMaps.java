@@ -105,36 +105,33 @@ public final class PartitionMaps {
   }
 
   /**
-   * Writes a new map. One with replicas gets a znode of its own at once.
+   * Writes a new map into a znode of its own, and the pointer to it beneath the volume's name.
+   * Servers of every version write that second znode when they place a volume, so only one wins.
    *
    * @param found a map that an earlier volume of the same name left in this place
    */
   private void place(String path, PartitionMap placed, Optional<PartitionMap> found)
       throws Exception {
-    StoredMap stored = StoredMap.beneathName(placed);
-    byte[] encoded =
-        placed.isReplicated()
-            ? PartitionMapJson.pointer(placed.volume())
-            : PartitionMapJson.encode(stored);
-    CuratorOp write =
+    byte[] pointer = PartitionMapJson.pointer(placed.volume());
+    CuratorOp writePointer =
         found.isPresent()
             ? zookeeper
                 .transactionOp()
                 .setData()
                 .withVersion(found.get().version())
-                .forPath(path, encoded)
-            : zookeeper.transactionOp().create().forPath(path, encoded);
-    List<CuratorOp> operations = MapZnodes.unlessDeleted(zookeeper, placed.volume(), write);
-    if (placed.isReplicated()) {
-      operations.add(
-          zookeeper
-              .transactionOp()
-              .create()
-              .forPath(
-                  ZooKeeperVolumeCatalog.mapPath(placed.volume()),
-                  PartitionMapJson.encode(stored.migrated())));
-    }
-    zookeeper.transaction().forOperations(operations);
+                .forPath(path, pointer)
+            : zookeeper.transactionOp().create().forPath(path, pointer);
+    CuratorOp createMap =
+        zookeeper
+            .transactionOp()
+            .create()
+            .forPath(
+                ZooKeeperVolumeCatalog.mapPath(placed.volume()),
+                PartitionMapJson.encode(StoredMap.byId(placed)));
+    zookeeper
+        .transaction()
+        .forOperations(
+            MapZnodes.unlessDeleted(zookeeper, placed.volume(), writePointer, createMap));
   }
 
   /**

@@ -15,13 +15,18 @@ record StoredMap(PartitionMap map, boolean isById, int firstVersion) {
     return new StoredMap(map, false, 0);
   }
 
+  /** A map in a znode of its own that is about to be created. */
+  static StoredMap byId(PartitionMap map) {
+    return new StoredMap(map, true, map.version());
+  }
+
   int znodeVersion() {
     return map.version() - firstVersion;
   }
 
   /** The same map, of the same version, in a znode of its own. */
   StoredMap migrated() {
-    return new StoredMap(map, true, map.version());
+    return byId(map);
   }
 
   /**

@@ -56,8 +56,8 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
     for (int i = 0; i < 40; i++) {
       catalog.create(VolumeSpec.of(new VolumeName("v" + i), 1 << 20));
     }
-    Volume old = placed("old");
-    Volume recent = migrated("recent");
+    Volume old = placedInOldLocation("old");
+    Volume recent = placed("recent");
     long before = requests();
 
     catalogCache.start();
@@ -71,7 +71,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void catchingUpCostsOneRequestIfNothingChanged() throws Exception {
-    migrated("db");
+    placed("db");
     catalogCache.start();
     long before = requests();
 
@@ -85,7 +85,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void catchingUpShowsEveryEarlierChange() {
-    Volume volume = migrated("db");
+    Volume volume = placed("db");
     catalogCache.start();
 
     for (int partition = 0; partition < 10; partition++) {
@@ -98,7 +98,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void changedMapsAreReportedWithoutACatchUp() throws Exception {
-    List<Volume> volumes = List.of(placed("old"), migrated("recent"));
+    List<Volume> volumes = List.of(placedInOldLocation("old"), placed("recent"));
     catalogCache.start();
     catalogCache.watchMaps(map -> heard.add(map.unpack().toString()));
 
@@ -109,7 +109,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void aNewVolumeOfTheSameNameIsReportedAsAnotherVolume() throws Exception {
-    Volume first = migrated("db");
+    Volume first = placed("db");
     listen();
 
     try (AutoCloseable held = answersHeld()) {
@@ -125,7 +125,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void aCloneKeepsMapAndLineageWhenItsParentIsDeleted() {
-    Volume parent = migrated("db");
+    Volume parent = placed("db");
     catalogCache.start();
     Lineages lineages = new Lineages(zookeeper, Clock.systemUTC());
     SnapshotName snapshot = new SnapshotName(parent.name(), "monday");
@@ -143,13 +143,13 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void aDamagedRecordIsNoDeletion() throws Exception {
-    Volume volume = migrated("db");
+    Volume volume = placed("db");
     listen();
 
     zookeeper.setData().forPath(ZooKeeperVolumeCatalog.path(volume.name()), new byte[] {'?'});
     zookeeper.setData().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id()), new byte[] {'?'});
     zookeeper.create().forPath(ZooKeeperVolumeCatalog.VOLUMES + "/No Name");
-    placed("other");
+    placedInOldLocation("other");
     catalogCache.catchUp();
 
     assertThat(heard).containsExactly("added other");
@@ -159,7 +159,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void aDamagedLineageIsNotTakenForAPlainOne() throws Exception {
-    Volume volume = migrated("db");
+    Volume volume = placed("db");
     zookeeper
         .create()
         .creatingParentsIfNeeded()
@@ -173,7 +173,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void changesAreReportedAcrossTheEndOfASession() throws Exception {
-    Volume volume = migrated("db");
+    Volume volume = placed("db");
     try (CuratorFramework own =
         CuratorFrameworkFactory.newClient(
             zookeeper.getZookeeperClient().getCurrentConnectionString(), new RetryOneTime(50))) {
@@ -192,7 +192,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
   @Test
   @Tag("long")
   void aDisconnectionIsNoticedWhileAWatchIsBeingRemoved() throws Exception {
-    Volume volume = migrated("db");
+    Volume volume = placed("db");
     try (CuratorFramework own =
         CuratorFrameworkFactory.newClient(
             zookeeper.getZookeeperClient().getCurrentConnectionString(), new RetryOneTime(50))) {
@@ -225,7 +225,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
         .getZookeeperClient()
         .getZooKeeper()
         .removeAllWatches(ZooKeeperVolumeCatalog.VOLUMES, WatcherType.Any, false);
-    Volume missed = placed("db");
+    Volume missed = placedInOldLocation("db");
 
     catalogCache.watch(this);
     catalogCache.catchUp();

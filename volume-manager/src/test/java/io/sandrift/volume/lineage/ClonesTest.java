@@ -120,7 +120,7 @@ class ClonesTest extends WithLineages {
 
   @Test
   void soDoesOneOfAFirstSnapshot() {
-    Volume log = migrated("log");
+    Volume log = placed("log");
     overtaken(
         late -> late.delete(log.name()),
         () -> {
@@ -162,7 +162,7 @@ class ClonesTest extends WithLineages {
   void theMapIsFoundAndChangedByANameThatAStrangerHasNow() {
     Volume test = cloned("test");
     catalog.delete(db.name());
-    Volume stranger = placed("db");
+    Volume stranger = placedInOldLocation("db");
     PartitionMap strangers = maps.find(stranger.name()).orElseThrow();
     PartitionMap shared = maps.findOrPlace(LineageSpec.of(db), List::of);
     PartitionMap moved =

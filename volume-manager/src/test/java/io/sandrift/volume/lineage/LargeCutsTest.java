@@ -39,7 +39,7 @@ class LargeCutsTest extends WithLineages {
   private void createVolumes(int count, int helpers, int snapshots) throws Exception {
     volumes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Volume volume = migrated(SnapshotHistory.longestName("v" + i));
+      Volume volume = placed(SnapshotHistory.longestName("v" + i));
       SnapshotHistory.add(zookeeper, volume, snapshots, "");
       SnapshotHistory.add(zookeeper, volume, helpers, SnapshotPoint.MIRROR);
       volumes.add(volume);

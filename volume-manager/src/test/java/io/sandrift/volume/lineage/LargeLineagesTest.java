@@ -29,7 +29,7 @@ class LargeLineagesTest extends WithLineages {
 
   @Test
   void aVolumeWithTheMostLabelledAndPublishedSnapshotsIsRenamedAndPurged() throws Exception {
-    Volume volume = migrated(Longest.name(0));
+    Volume volume = placed(Longest.name(0));
     for (int i = 0; i < LineageLimits.MAX_SNAPSHOTS; i++) {
       SnapshotName name = new SnapshotName(volume.name(), Longest.name(i));
       lineages.finish(begin(name.toString()), LABELS);

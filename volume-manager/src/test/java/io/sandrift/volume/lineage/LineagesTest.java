@@ -44,7 +44,7 @@ class LineagesTest extends WithLineages {
   @Test
   void aSingleCutCoversAVolumeItsCloneAndAnUnrelatedVolume() {
     take("db:monday");
-    List<Volume> volumes = List.of(db, cloned("test"), migrated("log"));
+    List<Volume> volumes = List.of(db, cloned("test"), placed("log"));
     take("db:x", "test:x", "log:x");
     assertThat(volumes)
         .allMatch(volume -> lineages.read(volume.lineage()).snapshot(volume.id(), "x").isPresent());
@@ -52,7 +52,7 @@ class LineagesTest extends WithLineages {
 
   @Test
   void aCutThatOneVolumeRefusesBeginsNowhere() {
-    Volume log = migrated("log");
+    Volume log = placed("log");
     take("db:monday");
     assertRefused(Reason.EXISTS, "db:monday", () -> begin("log:monday", "db:monday"));
     assertThat(lineages.read(log.id())).isEqualTo(Lineage.plain(log.id()));
@@ -90,7 +90,7 @@ class LineagesTest extends WithLineages {
 
   @Test
   void aCutThatHasLostAVolumeIsFinishedNowhere() {
-    Volume log = migrated("log");
+    Volume log = placed("log");
     PendingSnapshots taking = begin("db:x", "log:x");
     catalog.delete(log.name());
     assertRefused(Reason.BUSY, "abandoned", () -> lineages.finish(taking, Labels.NONE));
@@ -128,7 +128,7 @@ class LineagesTest extends WithLineages {
 
   @Test
   void thereIsNoSnapshotBeforeTheMapIsMigrated() {
-    placed("old");
+    placedInOldLocation("old");
     assertRefused(Reason.REFUSED, "repeat", () -> begin("old:x"));
   }
 

@@ -32,7 +32,7 @@ abstract class WithLineages extends WithZooKeeper {
     now = Instant.EPOCH; // so that numbers count from 1
 
     lineages = at(zookeeper);
-    db = migrated("db");
+    db = placed("db");
   }
 
   Lineages at(CuratorFramework client) {

@@ -14,11 +14,13 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +36,47 @@ class MapMigrationTest extends WithZooKeeper {
   @BeforeEach
   void start() {
     migration = new MapMigration(zookeeper);
-    volume = placed("demo");
+    volume = placedInOldLocation("demo");
+  }
+
+  @Test
+  void aNewMapWithoutReplicasIsStoredLikeAMigratedOne() throws Exception {
+    Volume fresh = placed("fresh");
+    migrate();
+
+    assertThat(text(ZooKeeperVolumeCatalog.mapPath(fresh.id())))
+        .isEqualTo(
+            text(ZooKeeperVolumeCatalog.mapPath(volume.id()))
+                .replace(volume.id().toString(), fresh.id().toString()));
+  }
+
+  @Test
+  void aNewMapNeedsNoMigration() throws Exception {
+    Volume fresh = placed("fresh");
+
+    assertThat(text(PartitionMaps.path(fresh.name())))
+        .isEqualTo("{\"format\":2,\"map\":\"" + fresh.id() + "\"}");
+    assertThat(migrated()).containsExactly(fresh.id());
+  }
+
+  @Test
+  void anOlderServerThatPlacesSecondMakesNoMap() {
+    assertThat(placeInOldLocation(zookeeper, placed("fresh"))).isFalse();
+  }
+
+  @Test
+  void anOlderServerThatPlacesFirstMakesTheOnlyMap() {
+    Volume fresh = catalog.create(VolumeSpec.of(new VolumeName("fresh"), 1 << 20)).volume();
+    try (FaultInjectingZooKeeper slow = meddled()) {
+      PartitionMap map =
+          new PartitionMaps(slow.overtakenBy(() -> placeInOldLocation(zookeeper, fresh)))
+              .findOrPlace(
+                  LineageSpec.of(fresh),
+                  () -> Collections.nCopies(fresh.fixed().partitions(), at(1, B)));
+
+      assertThat(map.entries()).containsOnly(at(1, A));
+      assertThat(migrated()).isEmpty();
+    }
   }
 
   @Test
@@ -67,14 +109,16 @@ class MapMigrationTest extends WithZooKeeper {
   void aVolumeThatIsPlacedLaterIsMigratedLater() {
     catalog.create(VolumeSpec.of(new VolumeName("later"), 1 << 20));
     migrate();
-    Volume later = placed("later");
+    Volume later = placedInOldLocation("later");
     migrate();
     assertThat(migrated()).contains(later.id());
   }
 
   @Test
   void aDamagedMapHoldsUpNoOther() throws Exception {
-    zookeeper.setData().forPath(PartitionMaps.path(placed("bad").name()), new byte[] {'?'});
+    zookeeper
+        .setData()
+        .forPath(PartitionMaps.path(placedInOldLocation("bad").name()), new byte[] {'?'});
     migrate();
     assertThat(migrated()).containsExactly(volume.id());
   }
@@ -99,6 +143,19 @@ class MapMigrationTest extends WithZooKeeper {
         assertThat(moveToB(volume, partition)).isEqualTo(heard.take());
         migrate();
       }
+    }
+  }
+
+  @Test
+  void theMapOfANamesakeInTheOldLocationIsNotTaken() throws Exception {
+    PartitionMap first = mapOf(volume);
+    List<PartitionMap> heard = new CopyOnWriteArrayList<>();
+    try (PartitionMapFollower follower = maps.follower(volume.name(), first, heard::add)) {
+      follower.start();
+      catalog.delete(volume.name());
+      moveToB(placedInOldLocation("demo"), 0);
+      assertThat(follower.refresh(first).get()).isEqualTo(first);
+      assertThat(heard).isEmpty();
     }
   }
 
@@ -174,7 +231,7 @@ class MapMigrationTest extends WithZooKeeper {
     for (int i = 0; i < 130; i++) {
       catalog.create(VolumeSpec.of(new VolumeName("unplaced-" + i), 1 << 20));
     }
-    Volume last = placed("z");
+    Volume last = placedInOldLocation("z");
     long before = requests();
     Map<VolumeId, PartitionMap> all = maps.findAll(catalog.list());
     assertThat(requests() - before).isLessThan(10);

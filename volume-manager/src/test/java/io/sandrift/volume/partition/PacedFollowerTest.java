@@ -18,7 +18,6 @@ class PacedFollowerTest extends WithZooKeeper {
   @BeforeEach
   void start() throws Exception {
     volume = placed("demo");
-    maps.migrate(volume.name());
     MapReadThrottle slow = new MapReadThrottle();
     slow.shareAmong(10_000);
     follower = new PartitionMapFollower(zookeeper, volume.name(), mapOf(volume), map -> {}, slow);

@@ -134,7 +134,9 @@ class PartitionMapFollowerTest {
       Volume namesake = catalog.create(SPEC).volume();
       PartitionMap others = maps.findOrPlace(LineageSpec.of(namesake), () -> allAt(B));
       maps.replace(SPEC.name(), others.moved(0, List.of(A), List.of(A)));
-      assertThat(get(follower.refresh(first))).isEqualTo(first);
+      assertThatThrownBy(() -> get(follower.refresh(first)))
+          .hasMessageContaining("doesn't exist any more");
+      assertThat(follower.current()).isEqualTo(first);
       assertThat(heard).isEmpty();
     }
   }
@@ -207,6 +209,7 @@ class PartitionMapFollowerTest {
     int before = watches();
     for (int i = 0; i < 100; i++) {
       Volume gone = catalog.create(VolumeSpec.of(new VolumeName("gone-" + i), 1 << 20)).volume();
+      WithZooKeeper.placeInOldLocation(zookeeper, gone);
       PartitionMap map = maps.findOrPlace(LineageSpec.of(gone), () -> allAt(A));
       try (PartitionMapFollower follower =
           new PartitionMapFollower(

@@ -26,7 +26,7 @@ class PartitionStateWriterTest extends WithZooKeeper {
   @BeforeEach
   void start() {
     changes = new PartitionStateWriter(zookeeper, Runnable::run);
-    volume = migrated("demo");
+    volume = placed("demo");
     follower = followerOf(volume);
   }
 
@@ -112,7 +112,7 @@ class PartitionStateWriterTest extends WithZooKeeper {
   void beyondTheLimitWritesWaitAndTakeoversGoFirst() throws Exception {
     List<Volume> others =
         IntStream.rangeClosed(0, PartitionStateWriter.MAX_WRITES)
-            .mapToObj(i -> migrated("v" + i))
+            .mapToObj(i -> placed("v" + i))
             .toList();
     List<PartitionMapFollower> followers = others.stream().map(this::followerOf).toList();
     List<CompletableFuture<PartitionMap>> all = new ArrayList<>();
@@ -128,11 +128,11 @@ class PartitionStateWriterTest extends WithZooKeeper {
 
   @Test
   void aNamesakesMapIsNotWrittenThoughTheDeletionIsForgotten() throws Exception {
-    Volume deleted = placed("twice");
+    Volume deleted = placedInOldLocation("twice");
     PartitionMapFollower late = followerOf(deleted);
     catalog.delete(deleted.name());
     zookeeper.delete().forPath(ZooKeeperVolumeCatalog.deletedPath(deleted.id()));
-    PartitionMap theirs = mapOf(placed("twice"));
+    PartitionMap theirs = mapOf(placedInOldLocation("twice"));
     assertThatThrownBy(changes.change(late, 0, at(2, B))::get)
         .hasMessageContaining("doesn't exist any more");
     assertThat(maps.replace(deleted.name(), late.current())).isEmpty();
@@ -141,9 +141,9 @@ class PartitionStateWriterTest extends WithZooKeeper {
 
   @Test
   void aNamesakeThatComesBetweenReadAndWriteIsNotWritten() throws Exception {
-    PartitionMapFollower late = followerOf(placed("twice"));
+    PartitionMapFollower late = followerOf(placedInOldLocation("twice"));
     catalog.delete(new VolumeName("twice"));
-    placed("twice");
+    placedInOldLocation("twice");
     StoredMap read = late.stored();
     assertThat(late.znodes().write(read, read.next(read.map().entries())).get()).isFalse();
     assertThat(late.znodes().write(read, read.migrated()).get()).isFalse();

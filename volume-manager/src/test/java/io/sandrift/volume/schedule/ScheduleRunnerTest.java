@@ -42,7 +42,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     now = at("09:30");
     beforeNextCut = () -> {};
     lineages = new Lineages(zookeeper, () -> now);
-    db = migrated("db");
+    db = placed("db");
     schedules = new Schedules(zookeeper);
     keep(2);
     schedules.start();
@@ -205,7 +205,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   void aLeftoverScheduleDoesNotTouchANamesake() {
     catalog.delete(db.name());
     keep(3);
-    db = migrated("db");
+    db = placed("db");
     runAt("09:30");
     assertThat(snapshots()).isEmpty();
     assertThat(schedules.all()).isEmpty();

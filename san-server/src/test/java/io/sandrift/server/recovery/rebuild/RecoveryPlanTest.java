@@ -22,7 +22,6 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
@@ -371,7 +370,6 @@ class RecoveryPlanTest {
                         .put("partitions", 1)))
             .volume();
     maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionState.first(List.of(servers))));
-    new MapMigration(zookeeper).advance(catalog.list());
     return volume;
   }
 

@@ -15,7 +15,6 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.MoveReport;
@@ -239,7 +238,6 @@ class RepartitionerTest {
 
   @Test
   void aPlanThatNamesACloneMovesItsLineageAndOutlivesTheLineagesName() {
-    new MapMigration(zookeeper).advance(cluster.catalog.list());
     Lineages lineages = new Lineages(zookeeper, InstantSource.system());
     SnapshotName snapshot = SnapshotName.parse("v:monday");
     lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), Labels.NONE);
