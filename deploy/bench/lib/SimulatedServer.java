@@ -13,7 +13,6 @@ import io.sandrift.load.monitor.LoadMonitor;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.server.block.ExtentUsage;
@@ -100,9 +99,9 @@ final class SimulatedServer {
     maps = new PartitionMaps(zookeeper);
     changes = new PartitionStateWriter(zookeeper, loop);
     lineages = new Lineages(zookeeper, Clock.systemUTC());
-    epochs = new NexusEpochZnodes(zookeeper, id.value());
+    epochs = new NexusEpochZnodes(zookeeper, id.value(), lineage -> List.of());
     lost = new LostLogins(id, zookeeper, new LivingPeers(), () -> false);
-    abandoned = new AbandonedLogins(zookeeper, new LivingPeers(), lost);
+    abandoned = new AbandonedLogins(zookeeper, new LivingPeers(), lost, () -> Instant.EPOCH);
     membership = new Membership(zookeeper);
     monitor =
         new LoadMonitor(
@@ -149,7 +148,7 @@ final class SimulatedServer {
             Feature.abilities()));
     monitor.start();
     loop.execute(() -> {});
-    new LogicalUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false, new ServerRuntime())
+    new LogicalUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false)
         .start(volume -> CompletableFuture.completedFuture(null));
   }
 

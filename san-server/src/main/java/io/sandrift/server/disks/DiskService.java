@@ -3,7 +3,6 @@ package io.sandrift.server.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
-import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.disks.drive.SmartWarning;
 import io.sandrift.server.hosting.Hosting;
@@ -12,6 +11,9 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.api.disks.DiskNeedsView;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.disks.Drive;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.ServerReport.Activity;
@@ -57,7 +59,7 @@ public final class DiskService implements AutoCloseable {
   private final DiskCounters counters;
   private final DiskAdmissionCheck arrivals;
   private final OnlineVolumes volumes;
-  private final Runnable beforeFirstDisk;
+  private final Supplier<BalanceMode> mode;
   private final NewDisks newDisks;
   private final DiskWatcher watcher;
   private final DiskUpkeep upkeep;
@@ -74,12 +76,8 @@ public final class DiskService implements AutoCloseable {
 
   private volatile BooleanSupplier isInMaintenance = () -> false;
 
-  /** Until the mode is known, partitions move only off full disks. */
-  private volatile Supplier<BalanceMode> mode = () -> BalanceMode.FULL;
-
   /**
-   * @param beforeFirstDisk locks out the older versions that would treat the data directory as the
-   *     only disk
+   * @param mode the planner's mode; doesn't block
    */
   public DiskService(
       DiskSetup setup,
@@ -89,15 +87,15 @@ public final class DiskService implements AutoCloseable {
       DiskAdmissionCheck arrivals,
       Hosting hosting,
       OnlineVolumes volumes,
-      Runnable beforeFirstDisk) {
-    this.driveChecks = setup.runtime().deferrableWorker("disk-drives");
+      Supplier<BalanceMode> mode) {
+    this.driveChecks = Worker.deferrable("disk-drives");
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;
     this.counters = counters;
     this.arrivals = arrivals;
     this.volumes = volumes;
-    this.beforeFirstDisk = beforeFirstDisk;
+    this.mode = mode;
     this.newDisks = new NewDisks(setup);
     this.watcher = new DiskWatcher(setup, disks, registry, counters, arrivals::prepare);
     this.upkeep = new DiskUpkeep(setup, disks, registry, arrivals, hosting, volumes, watcher, this);
@@ -118,7 +116,7 @@ public final class DiskService implements AutoCloseable {
     disks.onUnplaced(upkeep::placeSoon);
     disks.countTrashWith(disk -> volumes.trash().bytesOn(disk.store()::allocatedBytes));
     if (disks.hasAdded()) {
-      beforeFirstDisk.run();
+      setup.beforeFirstDisk().run();
       watcher.searchNow(OPEN_TIMEOUT);
     }
   }
@@ -149,7 +147,7 @@ public final class DiskService implements AutoCloseable {
   }
 
   private void startMoves(Function<VolumeId, List<PartitionHealth>> queryCopies) {
-    upkeep.start(queryCopies, this::isInMaintenance, () -> mode.get());
+    upkeep.start(queryCopies, this::isInMaintenance, mode);
   }
 
   /** Closes the added disks, after all that writes them has stopped. */
@@ -202,7 +200,7 @@ public final class DiskService implements AutoCloseable {
     try {
       for (Path mount : wanted) {
         DiskLabel label = newDisks.label(mount);
-        beforeFirstDisk.run();
+        setup.beforeFirstDisk().run();
         counters.begin(registry.list().nextNumber());
         registry.change(
             list ->
@@ -372,11 +370,6 @@ public final class DiskService implements AutoCloseable {
     return disks.classOf(disk);
   }
 
-  /** Tells the planner's mode, which must not block. */
-  public void followMode(Supplier<BalanceMode> mode) {
-    this.mode = mode;
-  }
-
   /** Adds what the planner knows to the disks' statuses. Neither may block. */
   public void reportWith(IntFunction<Activity> activity, Supplier<BalanceState> balance) {
     reports.reportWith(activity, balance);
@@ -403,12 +396,12 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** Doesn't wait for added disks. */
-  public List<DiskStatus> statuses() {
+  public List<DiskView> statuses() {
     return registry.list().disks().stream().map(reports::status).toList();
   }
 
   /** The same without the disks that are being added, which would look missing. */
-  public List<DiskStatus> settledStatuses() {
+  public List<DiskView> settledStatuses() {
     return registry.list().disks().stream()
         .filter(entry -> entry.number() < firstArriving)
         .map(reports::status)
@@ -431,10 +424,10 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** What the catalog expects of any server's disks. Blocks. */
-  public DiskDependents.OfServer needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
+  public DiskNeedsView needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
     List<KnownLineage> lineages = copies.lineages();
     Map<VolumeId, Locations> locations = registry.locationsOf(server);
-    return new DiskDependents.OfServer(
+    return new DiskNeedsView(
         setup.cluster(),
         isRunning,
         isRemoved,

@@ -8,7 +8,6 @@ import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskSetup;
-import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.monitoring.metrics.Measurements;
@@ -22,6 +21,8 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.space.ClusterSpace;
@@ -33,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Creates and holds the components that manage this server's disks. The constructor sets up the
@@ -71,7 +73,7 @@ final class NodeDisks {
             StorageStage.storeOptions(settings),
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER),
             () -> DiskKeys.exist(machine),
-            storage.runtime());
+            storage.directory()::noteAddedDisks);
     try {
       this.registry = parts.add(new DiskRegistry(storage.zookeeper(), storage.self(), saveCatalog));
     } catch (CatalogException e) {
@@ -82,13 +84,7 @@ final class NodeDisks {
             storage.zookeeper(), storage.self(), StartupCatalogCheck.files(storage.directory()));
     this.open = new Disks(storage.self(), storage.disk(), registry);
     this.classes =
-        parts.add(
-            new DiskClasses(
-                storage.self(),
-                cluster::servers,
-                open,
-                cluster.peers().calls(),
-                storage.runtime()));
+        parts.add(new DiskClasses(storage.self(), cluster::servers, open, cluster.peers().calls()));
     parts.<AutoCloseable>add(
         () -> {
           if (service.isDone()) {
@@ -102,7 +98,9 @@ final class NodeDisks {
    * Opens the added disks, and counts what the data directory has lost. Called before any volume is
    * opened.
    */
-  void start(Hosting hosting, OnlineVolumes online, CloseableStack parts) throws SetupException {
+  void start(
+      Hosting hosting, OnlineVolumes online, Supplier<BalanceMode> mode, CloseableStack parts)
+      throws SetupException {
     registry.start();
     classes.start(online.known());
     storage.reportLoss(registry::mayBeOnFirstDisk);
@@ -117,15 +115,7 @@ final class NodeDisks {
             online);
     service.complete(
         parts.add(
-            new DiskService(
-                setup,
-                open,
-                registry,
-                counters,
-                arrivals,
-                hosting,
-                online,
-                storage.directory()::noteAddedDisks)));
+            new DiskService(setup, open, registry, counters, arrivals, hosting, online, mode)));
     service().openDisks();
     addFirstDisks();
   }
@@ -180,7 +170,7 @@ final class NodeDisks {
 
   /** Adds the metrics of each disk. */
   Measurements addTo(Measurements page) {
-    for (DiskStatus disk : service().statuses()) {
+    for (DiskView disk : service().statuses()) {
       page.register(ServerMetrics.DISK_WORKING, disk.name(), () -> disk.lacksCopies() ? 0 : 1);
       page.register(ServerMetrics.DISK_USED, disk.name(), disk::usedBytes);
       page.register(ServerMetrics.DISK_CAPACITY, disk.name(), disk::capacityBytes);

@@ -7,8 +7,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -41,6 +41,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,14 +127,16 @@ public final class HostingServer implements AutoCloseable {
             disks,
             zookeeper,
             new VolumeOpener.Network(peers, links, io.next(), TIMEOUT),
+            new VolumeOpener.Logins(
+                new NexusEpochZnodes(zookeeper, id.value(), catalogCache::volumesOf),
+                () -> Instant.EPOCH),
             replication,
             new VolumePlacer(zookeeper, List::of, cluster::places, new TrustedCatalog()),
-            lineage -> {},
-            new ServerRuntime());
-    opener.findVolumesBy(catalogCache::volumesOf);
+            lineage -> {});
+
     VolumeCatalog catalog =
         new CachedCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), catalogCache);
-    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, new ServerRuntime());
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false);
     hosting =
         new Hosting(
             opener,
@@ -151,8 +154,7 @@ public final class HostingServer implements AutoCloseable {
             new Holds(catalogCache, new Lineages(zookeeper, Clock.systemUTC())),
             new LocalLineageAccess(online, disks, hosting::flush),
             calls,
-            lineage -> false,
-            new ServerRuntime());
+            lineage -> false);
     scrubs = new DiskScrubs(disks, store -> new BlockRepairer(store, online, replication, catalog));
   }
 

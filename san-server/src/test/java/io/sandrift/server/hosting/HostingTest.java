@@ -14,11 +14,11 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.Lanes;
@@ -60,6 +60,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -671,12 +672,7 @@ class HostingTest {
 
   private DeletionSweep sweep(Hosting volumes) {
     return new DeletionSweep(
-        SELF,
-        volumes,
-        new DeletionMarks(zookeeper, Clock.systemUTC()),
-        Set::of,
-        id -> false,
-        new ServerRuntime());
+        SELF, volumes, new DeletionMarks(zookeeper, Clock.systemUTC()), Set::of, id -> false);
   }
 
   private int ofZooKeeper(String attribute) throws Exception {
@@ -696,13 +692,16 @@ class HostingTest {
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
     Disks disks = OneDisk.of(SELF, dataDirectory);
-    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, new ServerRuntime());
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false);
     return new Hosting(
         new VolumeOpener(
             SELF,
             disks,
             zookeeper,
             new VolumeOpener.Network(peers, links, loops.next(), Duration.ofMillis(200)),
+            new VolumeOpener.Logins(
+                new NexusEpochZnodes(zookeeper, SELF.value(), lineage -> List.of()),
+                () -> Instant.EPOCH),
             new Replication(
                 SELF,
                 disks,
@@ -727,8 +726,7 @@ class HostingTest {
                         FreeSpaceByClass.UNKNOWN,
                         ClusterSpace.UNKNOWN),
                 new TrustedCatalog()),
-            lineage -> {},
-            new ServerRuntime()),
+            lineage -> {}),
         followed,
         catalogCache,
         presentation,

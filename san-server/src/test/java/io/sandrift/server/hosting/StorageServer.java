@@ -6,10 +6,10 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.Lanes;
@@ -36,6 +36,7 @@ import io.sandrift.volume.space.ClusterSpace;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,6 +152,9 @@ public final class StorageServer implements AutoCloseable {
             disks,
             zookeeper,
             new VolumeOpener.Network(peers, links, io.next(), Duration.ofSeconds(30)),
+            new VolumeOpener.Logins(
+                new NexusEpochZnodes(zookeeper, id.value(), lineage -> List.of()),
+                () -> Instant.EPOCH),
             replication,
             new VolumePlacer(
                 zookeeper,
@@ -163,17 +167,13 @@ public final class StorageServer implements AutoCloseable {
                         FreeSpaceByClass.UNKNOWN,
                         ClusterSpace.UNKNOWN),
                 new TrustedCatalog()),
-            lineage -> {},
-            new ServerRuntime());
+            lineage -> {});
   }
 
   public void open(Volume opened) throws Exception {
     volume = opener.open(LineageSpec.of(opened));
     disk =
-        opener.open(
-            volume,
-            new PublishedLun(
-                new LunSpec(opened, null), (servers, since) -> false, new ServerRuntime()));
+        opener.open(volume, new PublishedLun(new LunSpec(opened, null), (servers, since) -> false));
   }
 
   OpenLineage volume() {
