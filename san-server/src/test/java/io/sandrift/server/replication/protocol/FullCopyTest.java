@@ -134,6 +134,36 @@ class FullCopyTest {
     assertThat(copies.entry().inSync()).hasSize(2);
   }
 
+  @Test
+  void aWriteThatTwoSecondariesRefuseCostsNoCopy() {
+    ManyGrainsFixture three = new ManyGrainsFixture(3);
+    three.world.servers().stream().skip(1).forEach(server -> three.disk(server).capacity = 0);
+    PartitionState before = three.entry();
+
+    assertThat(three.write(0, 1, 3)).isEqualTo(RequestOutcome.NO_SPACE);
+    assertThat(three.entry()).isEqualTo(before);
+  }
+
+  @Test
+  void aRefusalWaitsUntilAMemberThatIsLostDuringTheRollBackIsRemoved() {
+    copies.disk(a).capacity = 0;
+    a.isCutFromZooKeeper = true;
+    PrimaryRole primary = copies.primary();
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    Content data = new SimulatedCopy.Values(new int[] {1});
+    primary.write(copies.entry().epoch(), SimulatedCopy.range(0, 1), data, 2, outcome::complete);
+    copies.await(() -> copies.disk(b).value(0) == 1);
+    copies.await(() -> copies.disk(b).value(0) == 0);
+
+    primary.lost(primary.membership().member(b.id));
+    copies.pass(1);
+    assertThat(outcome).isNotDone();
+
+    a.isCutFromZooKeeper = false;
+    copies.await(outcome::isDone);
+    assertThat(outcome).isCompletedWithValue(RequestOutcome.NO_SPACE);
+  }
+
   private void overfillB() {
     copies.disk(b).capacity = 16;
     copies.fill(32, 48, 1);

@@ -42,6 +42,28 @@ class InvariantsTest {
   }
 
   @Test
+  void aWriteThatLacksAMemberIsNotStoredIfTheServerContinues() {
+    scene.a.continuesAfterBugs = true;
+    scene.leading(scene.a).membership().open(scene.b.id, false);
+
+    scene.write(scene.a);
+
+    assertThat(scene.disk(scene.a).value(0)).isZero();
+  }
+
+  @Test
+  void aWriteThatLosesAMemberIsNotStoredIfTheServerContinues() {
+    scene.a.continuesAfterBugs = true;
+    PrimaryRole primary = scene.leading(scene.a);
+    scene.writeAtAllBut(scene.b);
+
+    primary.closed(primary.membership().member(scene.b.id));
+    scene.pass(20);
+
+    assertThat(scene.disk(scene.a).value(0)).isZero();
+  }
+
+  @Test
   void noWriteStopsWaitingForAMemberOfTheSet() {
     PrimaryRole primary = scene.leading(scene.a);
     SecondaryLink member = primary.membership().member(scene.b.id);

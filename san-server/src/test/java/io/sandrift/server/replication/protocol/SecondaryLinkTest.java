@@ -87,6 +87,13 @@ class SecondaryLinkTest {
   }
 
   @Test
+  void aRefusedTransitionTellsItsCallerToStop() {
+    scene.a.continuesAfterBugs = true;
+
+    assertThat(counted.complete()).isFalse();
+  }
+
+  @Test
   void aLossMayBeReportedTwice() {
     counted.lose();
     counted.lose();

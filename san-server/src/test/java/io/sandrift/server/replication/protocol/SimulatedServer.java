@@ -56,6 +56,9 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** Until this time the volume is closed here, and has no replicas. */
   long opensAt;
 
+  /** Whether the code runs on after a replica has gone out of service, as in a real server. */
+  boolean continuesAfterBugs;
+
   private final SimulatedWorld world;
   private final SafetyRule.Book rules;
   private final boolean hasLeases;
@@ -407,6 +410,13 @@ final class SimulatedServer implements ReplicaEnvironment {
       PartitionState to,
       Consumer<Optional<PartitionState>> then) {
     world.change(this, partition, from, to, then);
+  }
+
+  @Override
+  public void wentOutOfService(PartitionId partition, String flaw) {
+    if (!continuesAfterBugs) {
+      ReplicaEnvironment.super.wentOutOfService(partition, flaw);
+    }
   }
 
   @Override
