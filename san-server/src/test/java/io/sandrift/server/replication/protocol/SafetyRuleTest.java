@@ -62,10 +62,10 @@ class SafetyRuleTest {
       case RETURNED_READ_LEASES_END -> scene(2, SecondaryReadsTest::aReaderHasNoSpaceForAWrite);
       case TAKEOVERS_WAIT_FOR_READERS ->
           scene(3, SecondaryReadsTest::aReaderIsCutOffDuringAHandover);
-      case OVERLAPPING_WRITES_WAIT -> seed(rule, 14);
-      case COPIES_HOLD_THEIR_RANGE -> seed(rule, 14);
+      case OVERLAPPING_WRITES_WAIT -> seed(rule, 19);
+      case COPIES_HOLD_THEIR_RANGE -> seed(rule, 19);
       case OLDER_LINKS_ARE_REFUSED -> seed(rule, 605);
-      case OLDER_TERMS_ARE_REFUSED -> seed(rule, 59);
+      case OLDER_TERMS_ARE_REFUSED -> seed(rule, 269);
       case COPIES_ARE_QUIET_FIRST -> seed(rule, 1911);
       case THE_PRIMARY_WRITES_LAST -> seed(rule, 23);
       case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 4);
@@ -90,10 +90,10 @@ class SafetyRuleTest {
       case DISKS_REFUSE_OLD_LOCATIONS -> seedWithDisks(rule, 207);
       case LOCATIONS_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 507);
       case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 169);
-      case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 1637);
+      case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 3296);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
-      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 77);
+      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 114);
       case RECOVERY_HEARS_ALL_REPLICAS -> seedWithRestores(rule, 0);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 93);
