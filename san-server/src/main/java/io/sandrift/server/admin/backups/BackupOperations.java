@@ -1,13 +1,16 @@
 package io.sandrift.server.admin.backups;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.Backups;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.operations.OperationState;
+import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.text.Words;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +33,7 @@ public final class BackupOperations implements OperationSource {
   @Override
   public Listing list() {
     return new Listing(
-        backups.jobs().stream().map(BackupOperations::view).toList(),
-        JsonNodeFactory.instance.arrayNode());
+        backups.jobs().stream().map(BackupOperations::operation).toList(), List.of());
   }
 
   @Override
@@ -43,42 +45,47 @@ public final class BackupOperations implements OperationSource {
             .filter(each -> each.operation().equals(id))
             .findAny()
             .or(() -> backups.job(id));
-    return new Listing(
-        job.stream().map(BackupOperations::view).toList(), JsonNodeFactory.instance.arrayNode());
+    return new Listing(job.stream().map(BackupOperations::operation).toList(), List.of());
   }
 
   static ObjectNode view(BackupJob job) {
-    BackupJob.Order order = job.order();
-    ObjectNode view =
-        new Operation(
-                job.operation(),
-                order.target(),
-                state(job),
-                job.progress().share(),
-                detail(job),
-                order.by(),
-                order.at(),
-                job.ended(),
-                Map.of("backups", "/v1/backup-targets/" + order.target() + "/backups"))
-            .view()
-            .put("action", order.kind().name().toLowerCase(Locale.ROOT))
-            .put("server", job.leader().replaceFirst("@[0-9]+$", ""))
-            .put("readBytes", job.progress().readBytes())
-            .put("writtenBytes", job.progress().writtenBytes());
-    job.parts().stream().map(BackupJob.Part::name).forEach(view.putArray("volumes")::add);
-    return order.kind() == BackupJob.Kind.CREATE ? view.put("backup", job.id()) : view;
+    return AnswerJson.write(operation(job));
   }
 
-  private static Operation.State state(BackupJob job) {
+  private static OperationView operation(BackupJob job) {
+    BackupJob.Order order = job.order();
+    OperationView.BackupWork work =
+        new OperationView.BackupWork(
+            order.kind().name().toLowerCase(Locale.ROOT),
+            job.leader().replaceFirst("@[0-9]+$", ""),
+            job.progress().readBytes(),
+            job.progress().writtenBytes(),
+            job.parts().stream().map(BackupJob.Part::name).toList(),
+            order.kind() == BackupJob.Kind.CREATE ? job.id() : null);
+    return new Operation(
+            job.operation(),
+            order.target(),
+            state(job),
+            job.progress().share(),
+            detail(job),
+            order.by(),
+            order.at(),
+            job.ended(),
+            Map.of("backups", "/v1/backup-targets/" + order.target() + "/backups"))
+        .view()
+        .with(work);
+  }
+
+  private static OperationState state(BackupJob job) {
     if (!job.hasEnded()) {
-      return Operation.State.RUNNING;
+      return OperationState.RUNNING;
     }
     if (job.failure().isEmpty()) {
-      return Operation.State.DONE;
+      return OperationState.DONE;
     }
     return job.failure().equals(BackupJob.CANCELLED)
-        ? Operation.State.CANCELLED
-        : Operation.State.FAILED;
+        ? OperationState.CANCELLED
+        : OperationState.FAILED;
   }
 
   private static String detail(BackupJob job) {

@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.Drain;
+import io.sandrift.volume.api.operations.OperationState;
 import java.util.List;
 import java.util.Map;
 
@@ -42,7 +43,7 @@ final class DrainOperations implements OperationSource {
     return new Operation(
         id(drained.server()),
         drained.server().value(),
-        isDone ? Operation.State.DONE : Operation.State.RUNNING,
+        isDone ? OperationState.DONE : OperationState.RUNNING,
         isDone ? 1 : 0,
         drained.words(),
         drained.drain().by(),

@@ -1,9 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -14,9 +10,14 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.operations.OperationList;
+import io.sandrift.volume.api.operations.OperationView;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Serves {@code /v1/operations}: lists long-running work, such as drains, repartition plans and
@@ -54,10 +55,8 @@ public final class OperationsResource implements AdminResource {
   private void list(Exchange exchange) {
     String kind = exchange.parameter("kind").orElse("");
     String state = exchange.parameter("state").orElse("");
-    List<JsonNode> found = new ArrayList<>();
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode shown = answer.putArray("operations");
-    ArrayNode missing = answer.putArray("missing");
+    List<OperationView> found = new ArrayList<>();
+    List<MissingServer> missing = new ArrayList<>();
     for (OperationSource source : sources) {
       if (kind.isEmpty() || kind.equals(source.kind())) {
         OperationSource.Listing known = source.list();
@@ -65,11 +64,12 @@ public final class OperationsResource implements AdminResource {
         missing.addAll(known.missing());
       }
     }
-    found.stream()
-        .filter(each -> state.isEmpty() || each.path("state").asText().equals(state))
-        .sorted(Comparator.comparing(OperationsResource::started).reversed())
-        .forEach(shown::add);
-    exchange.answer(answer);
+    List<OperationView> shown =
+        found.stream()
+            .filter(each -> state.isEmpty() || each.state().text().equals(state))
+            .sorted(Comparator.comparing(OperationsResource::started).reversed())
+            .toList();
+    exchange.answer(new OperationList(shown, missing));
   }
 
   private void show(Exchange exchange) {
@@ -77,8 +77,8 @@ public final class OperationsResource implements AdminResource {
     for (OperationSource source : sources) {
       if (id.startsWith(source.kind() + "-")) {
         OperationSource.Listing known = source.find(id);
-        for (JsonNode operation : known.operations()) {
-          if (operation.path("id").asText().equals(id)) {
+        for (OperationView operation : known.operations()) {
+          if (operation.id().equals(id)) {
             exchange.answer(operation);
             return;
           }
@@ -90,7 +90,7 @@ public final class OperationsResource implements AdminResource {
               "nobody who answers knows of operation '"
                   + Exchange.shortened(id)
                   + "', and not all do: "
-                  + known.missing().path(0).path("reason").asText());
+                  + known.missing().get(0).reason());
         }
       }
     }
@@ -101,7 +101,7 @@ public final class OperationsResource implements AdminResource {
             + "'; 'sandrift operation list' shows those that are known");
   }
 
-  private static String started(JsonNode operation) {
-    return operation.path("started").asText();
+  private static Instant started(OperationView operation) {
+    return Objects.requireNonNullElse(operation.started(), Instant.MIN);
   }
 }

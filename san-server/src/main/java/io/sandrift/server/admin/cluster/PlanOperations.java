@@ -4,6 +4,7 @@ import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.replication.repartition.Repartitioner.Progress;
+import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanState;
 import java.util.Map;
@@ -50,13 +51,13 @@ final class PlanOperations implements OperationSource {
         Map.of("plan", RepartitionResource.PLANS + "/" + plan.id()));
   }
 
-  static Operation.State state(PlanState state) {
+  static OperationState state(PlanState state) {
     return switch (state) {
-      case RUNNING, GOING_BACK -> Operation.State.RUNNING;
-      case PAUSED -> Operation.State.PAUSED;
-      case DONE -> Operation.State.DONE;
-      case CANCELLED -> Operation.State.CANCELLED;
-      case FAILED -> Operation.State.FAILED;
+      case RUNNING, GOING_BACK -> OperationState.RUNNING;
+      case PAUSED -> OperationState.PAUSED;
+      case DONE -> OperationState.DONE;
+      case CANCELLED -> OperationState.CANCELLED;
+      case FAILED -> OperationState.FAILED;
     };
   }
 

@@ -9,6 +9,7 @@ import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.Drain;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.ServerRemovalMessages;
 import io.sandrift.volume.repartition.PlanRecord;
@@ -175,7 +176,7 @@ public final class ServerRemoval implements OperationSource {
       plan(drained.server())
           .filter(plan -> plan.created().plus(MAX_CLOCK_SKEW).isAfter(drained.drain().since()))
           .map(plan -> operation(drained, plan))
-          .filter(planned -> !isDeclaredLost || planned.state() == Operation.State.DONE)
+          .filter(planned -> !isDeclaredLost || planned.state() == OperationState.DONE)
           .or(() -> isDeclaredLost ? Optional.of(replacement(drained)) : Optional.empty())
           .ifPresent(operations::add);
     }
@@ -183,9 +184,9 @@ public final class ServerRemoval implements OperationSource {
   }
 
   private Operation operation(DrainOperations.Drained drained, PlanRecord plan) {
-    Operation.State state = PlanOperations.state(plan.state());
-    if (state == Operation.State.DONE && drained.sessions() > 0) {
-      state = Operation.State.RUNNING;
+    OperationState state = PlanOperations.state(plan.state());
+    if (state == OperationState.DONE && drained.sessions() > 0) {
+      state = OperationState.RUNNING;
     }
     List<VolumeName> unreachable =
         plan.state().isMoving() ? gone.removalOf(drained.server()).unreachableVolumes() : List.of();
@@ -204,7 +205,7 @@ public final class ServerRemoval implements OperationSource {
                     + ", see 'sandrift volume show'"),
         plan.by(),
         drained.drain().since(),
-        state == Operation.State.RUNNING ? null : ended(drained.drain(), plan),
+        state == OperationState.RUNNING ? null : ended(drained.drain(), plan),
         Map.of(
             "server",
             ServersResource.path(drained.server()),
@@ -226,11 +227,11 @@ public final class ServerRemoval implements OperationSource {
             + (removal.filter(ServerRemovalMessages::concernsNoVolume).isPresent()
                 ? ", all of deleted volumes; 'sandrift trash empty' saves the wait"
                 : "");
-    Operation.State state = left == 0 ? Operation.State.DONE : Operation.State.RUNNING;
+    OperationState state = left == 0 ? OperationState.DONE : OperationState.RUNNING;
     return new Operation(
         KIND + "-" + server,
         server.value(),
-        obstacle.isPresent() ? Operation.State.FAILED : state,
+        obstacle.isPresent() ? OperationState.FAILED : state,
         left == 0 ? 1 : 0,
         obstacle.orElse(progress),
         drained.drain().by(),

@@ -1,9 +1,10 @@
 package io.sandrift.server.admin.http;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.operations.OperationState;
+import io.sandrift.volume.api.operations.OperationView;
 import java.time.Instant;
-import java.util.Locale;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record Operation(
     String id,
     String target,
-    State state,
+    OperationState state,
     double progress,
     String detail,
     String by,
@@ -33,39 +34,18 @@ public record Operation(
 
   public static final String ROOT = "/v1/operations";
 
-  /** The state of an operation. */
-  public enum State {
-    RUNNING,
-    PAUSED,
-    DONE,
-    FAILED,
-    CANCELLED
-  }
-
   /** The API path of the operation with that id. */
   static String path(String id) {
     return ROOT + "/" + id;
   }
 
-  public ObjectNode view() {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("id", id)
-            .put("kind", id.substring(0, id.indexOf('-')))
-            .put("target", target)
-            .put("state", state.name().toLowerCase(Locale.ROOT))
-            .put("progress", Math.rint(progress * 1000) / 1000)
-            .put("detail", detail)
-            .put("by", by);
-    if (started != null) {
-      view.put("started", started.toString());
-    }
-    if (ended != null) {
-      view.put("ended", ended.toString());
-    }
-    ObjectNode all = view.putObject("links").put("self", path(id));
-    links.forEach(all::put);
-    return view;
+  public OperationView view() {
+    Map<String, String> allLinks = new LinkedHashMap<>();
+    allLinks.put("self", path(id));
+    allLinks.putAll(links);
+    String kind = id.substring(0, id.indexOf('-'));
+    double rounded = Math.rint(progress * 1000) / 1000;
+    return new OperationView(
+        id, kind, target, OpenEnum.of(state), rounded, detail, by, started, ended, allLinks, null);
   }
 }

@@ -1,8 +1,7 @@
 package io.sandrift.server.admin.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.operations.OperationView;
 import java.util.List;
 
 /**
@@ -14,15 +13,12 @@ public interface OperationSource {
   /**
    * The operations found.
    *
-   * @param operations each as {@link Operation#view}
-   * @param missing servers that might know of more, and didn't answer; as {@link
-   *     io.sandrift.server.admin.query.GatheredReplies#missing}
+   * @param missing servers that might know of more, and didn't answer
    */
-  record Listing(List<? extends JsonNode> operations, ArrayNode missing) {
+  record Listing(List<OperationView> operations, List<MissingServer> missing) {
 
     public static Listing all(List<Operation> operations) {
-      return new Listing(
-          operations.stream().map(Operation::view).toList(), JsonNodeFactory.instance.arrayNode());
+      return new Listing(operations.stream().map(Operation::view).toList(), List.of());
     }
   }
 

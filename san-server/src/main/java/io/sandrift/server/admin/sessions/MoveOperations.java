@@ -12,6 +12,9 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.distribution.BoundedMaps;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.Trace;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.operations.OperationState;
+import io.sandrift.volume.api.operations.OperationView;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +59,7 @@ public final class MoveOperations implements OperationSource {
         new Operation(
             KIND + "-" + trace,
             session,
-            Operation.State.RUNNING,
+            OperationState.RUNNING,
             0,
             "it is to move to " + to + ": " + reason,
             by,
@@ -80,7 +83,11 @@ public final class MoveOperations implements OperationSource {
   public Listing list() {
     GatheredReplies gathered =
         GatheredReplies.ask(status, peers, TOPIC, JsonNodeFactory.instance.objectNode());
-    return new Listing(gathered.elements(), gathered.missing());
+    return new Listing(
+        gathered.elements().stream()
+            .map(move -> GatheredReplies.read(move, OperationView.class))
+            .toList(),
+        gathered.missingServers());
   }
 
   private Operation ended(Operation begun, ServerId to, @Nullable Throwable failure) {
@@ -88,7 +95,7 @@ public final class MoveOperations implements OperationSource {
     return new Operation(
         begun.id(),
         begun.target(),
-        cause == null ? Operation.State.DONE : Operation.State.FAILED,
+        cause == null ? OperationState.DONE : OperationState.FAILED,
         cause == null ? 1 : 0,
         cause == null ? "it is at " + to : String.valueOf(cause.getMessage()),
         begun.by(),
@@ -106,7 +113,7 @@ public final class MoveOperations implements OperationSource {
   private ArrayNode own() {
     ArrayNode views = JsonNodeFactory.instance.arrayNode();
     synchronized (moves) {
-      moves.values().forEach(move -> views.add(move.view()));
+      moves.values().forEach(move -> views.add(AnswerJson.write(move.view())));
     }
     return views;
   }

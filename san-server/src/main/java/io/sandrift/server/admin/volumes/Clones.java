@@ -8,6 +8,8 @@ import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
@@ -97,7 +99,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
     return volume ->
         volume.isBeingCopied()
-            ? others.apply(volume).set("copy", operation(volume).view())
+            ? others.apply(volume).set("copy", AnswerJson.write(operation(volume).view()))
             : others.apply(volume);
   }
 
@@ -148,28 +150,28 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     PendingCopy copy = clone.status().copy();
     String from = Views.origin(clone);
     if (copy == null) {
-      return operation(clone, Operation.State.DONE, 1, "copied from " + from);
+      return operation(clone, OperationState.DONE, 1, "copied from " + from);
     }
     double progress = (double) copy.copiedBytes() / copy.sizeBytes();
     if (hasFailed) {
       return operation(
           clone,
-          Operation.State.FAILED,
+          OperationState.FAILED,
           progress,
           "%s was deleted before it was copied; delete volume '%s'".formatted(from, clone.name()));
     }
     String words = "%.0f %% of %s copied".formatted(Math.floor(100 * progress), from);
     return copy.trouble().isEmpty()
-        ? operation(clone, Operation.State.RUNNING, progress, words)
+        ? operation(clone, OperationState.RUNNING, progress, words)
         : operation(
             clone,
-            Operation.State.PAUSED,
+            OperationState.PAUSED,
             progress,
             words + "; it will be tried again: " + copy.trouble());
   }
 
   private static Operation operation(
-      Volume clone, Operation.State state, double progress, String detail) {
+      Volume clone, OperationState state, double progress, String detail) {
     return new Operation(
         operationOf(clone),
         clone.name().value(),

@@ -11,6 +11,11 @@ public final class Cells {
 
   private Cells() {}
 
+  /** A value as text, or a dash. */
+  public static String orDash(@Nullable Object value) {
+    return value == null ? "-" : value.toString();
+  }
+
   public static String size(long bytes) {
     return new ByteSize(bytes).toString();
   }

@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.operations.OperationState;
+import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
@@ -30,19 +31,19 @@ public final class OperationWatch {
    * @return the operation's final state
    * @throws CommandFailure if the operation ended without success
    */
-  public JsonNode untilDone(String path) {
+  public Answer<OperationView> untilDone(String path) {
     for (long pause = STEP_NANOS / 8; ; pause = Math.min(2 * pause, STEP_NANOS)) {
-      JsonNode operation = client.get(path);
+      Answer<OperationView> answer = client.get(path, OperationView.class);
+      OperationView operation = answer.value();
       printProgress(operation);
-      switch (operation.path("state").asText()) {
-        case "running", "paused" -> LockSupport.parkNanos(pause);
-        case "done" -> {
-          return operation;
-        }
-        default ->
-            throw new CommandFailure(
-                ExitCode.FAILURE, operation.path("id").asText() + ": " + detail(operation));
+      if (operation.state().is(OperationState.DONE)) {
+        return answer;
       }
+      if (!operation.state().is(OperationState.RUNNING)
+          && !operation.state().is(OperationState.PAUSED)) {
+        throw new CommandFailure(ExitCode.FAILURE, operation.id() + ": " + detail(operation));
+      }
+      LockSupport.parkNanos(pause);
     }
   }
 
@@ -50,12 +51,12 @@ public final class OperationWatch {
    * Returns the operation's detail text, which may quote an administrator's reason, or a plan's
    * purpose.
    */
-  private static String detail(JsonNode operation) {
-    return ControlCharacters.escapeLine(operation.path("detail").asText());
+  private static String detail(OperationView operation) {
+    return ControlCharacters.escapeLine(operation.detail());
   }
 
-  private void printProgress(JsonNode operation) {
-    String line = operation.path("state").asText() + ": " + detail(operation);
+  private void printProgress(OperationView operation) {
+    String line = operation.state() + ": " + detail(operation);
     if (!line.equals(last)) {
       err.println(line);
       err.flush();

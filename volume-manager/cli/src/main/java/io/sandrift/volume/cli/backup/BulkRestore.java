@@ -2,6 +2,7 @@ package io.sandrift.volume.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
@@ -90,10 +91,11 @@ final class BulkRestore {
           attempt(
               row,
               () -> {
-                JsonNode job =
+                OperationView job =
                     new OperationWatch(server, shared.err())
-                        .untilDone("/v1/operations/" + operation);
-                row.put("state", "restored").set("detail", job.path("detail"));
+                        .untilDone("/v1/operations/" + operation)
+                        .value();
+                row.put("state", "restored").put("detail", job.detail());
               });
         }
       }

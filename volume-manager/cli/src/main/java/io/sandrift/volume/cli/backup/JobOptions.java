@@ -71,7 +71,9 @@ final class JobOptions {
   }
 
   static JsonNode watch(BackupMixin shared, AdminClient server, JsonNode job) {
-    return new OperationWatch(server, shared.err()).untilDone(job.at("/links/self").asText());
+    return new OperationWatch(server, shared.err())
+        .untilDone(job.at("/links/self").asText())
+        .json();
   }
 
   static void printDone(BackupMixin shared, JsonNode job) {

@@ -1,8 +1,10 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.operations.OperationList;
+import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.Cells;
 import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.TextTable;
@@ -34,25 +36,25 @@ public final class OperationCommand {
     return OPERATIONS + "/" + ApiPaths.encoded(id);
   }
 
-  private static TextTable one(JsonNode operation) {
+  private static TextTable one(OperationView operation) {
     return TextTable.ofPairs()
-        .row("Operation", operation.path("id").asText())
-        .row("Target", operation.path("target").asText())
-        .row("State", operation.path("state").asText())
+        .row("Operation", operation.id())
+        .row("Target", operation.target())
+        .row("State", operation.state().text())
         .row("Progress", percent(operation))
-        .row("Detail", operation.path("detail").asText())
+        .row("Detail", operation.detail())
         .row("By", by(operation))
-        .row("Started", operation.path("started").asText("-"))
-        .row("Ended", operation.path("ended").asText("-"));
+        .row("Started", Cells.orDash(operation.started()))
+        .row("Ended", Cells.orDash(operation.ended()));
   }
 
-  private static String by(JsonNode operation) {
-    String by = operation.path("by").asText();
+  private static String by(OperationView operation) {
+    String by = operation.by();
     return by.isEmpty() ? "-" : by;
   }
 
-  private static String percent(JsonNode operation) {
-    return Math.round(operation.path("progress").asDouble() * 100) + " %";
+  private static String percent(OperationView operation) {
+    return Math.round(operation.progress() * 100) + " %";
   }
 
   /** {@code sandrift operation list}. */
@@ -70,23 +72,26 @@ public final class OperationCommand {
 
     @Override
     public void run() {
-      JsonNode answer = shared.connect().get(OPERATIONS + (isRunning ? "?state=running" : ""));
-      shared.print(answer, () -> table(answer));
-      MissingServersWarning.print(answer, shared.err());
+      Answer<OperationList> answer =
+          shared
+              .connect()
+              .get(OPERATIONS + (isRunning ? "?state=running" : ""), OperationList.class);
+      shared.print(answer, Listing::table);
+      MissingServersWarning.print(answer.value().missing(), shared.err());
     }
 
-    private static TextTable table(JsonNode answer) {
+    private static TextTable table(OperationList answer) {
       TextTable table =
           TextTable.headed("OPERATION", "STATE", "DONE", "STARTED", "ENDED", "BY", "DETAIL");
-      for (JsonNode operation : answer.path("operations")) {
+      for (OperationView operation : answer.operations()) {
         table.row(
-            operation.path("id").asText(),
-            operation.path("state").asText(),
+            operation.id(),
+            operation.state().text(),
             percent(operation),
-            operation.path("started").asText("-"),
-            operation.path("ended").asText("-"),
+            Cells.orDash(operation.started()),
+            Cells.orDash(operation.ended()),
             by(operation),
-            operation.path("detail").asText());
+            operation.detail());
       }
       return table;
     }
@@ -107,8 +112,7 @@ public final class OperationCommand {
 
     @Override
     public void run() {
-      JsonNode operation = shared.connect().get(path(id));
-      shared.print(operation, () -> one(operation));
+      shared.print(shared.connect().get(path(id), OperationView.class), OperationCommand::one);
     }
   }
 
@@ -131,8 +135,9 @@ public final class OperationCommand {
 
     @Override
     public void run() {
-      JsonNode operation = new OperationWatch(shared.connect(), shared.err()).untilDone(path(id));
-      shared.print(operation, () -> one(operation));
+      shared.print(
+          new OperationWatch(shared.connect(), shared.err()).untilDone(path(id)),
+          OperationCommand::one);
     }
   }
 }

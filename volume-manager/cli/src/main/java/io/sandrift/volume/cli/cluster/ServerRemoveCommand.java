@@ -137,7 +137,7 @@ public final class ServerRemoveCommand implements Runnable {
     out.println(
         server + " takes no new sessions and no new volumes; the ones that it has move away");
     out.flush();
-    while (!watch.untilDone(operation).path("kind").asText().equals("drain")) {
+    while (!watch.untilDone(operation).value().kind().equals("drain")) {
       // Again, as a volume that was just being made may have come to it after the first plan;
       // when there is nothing left to move, the operation is the drain.
       operation = client.begin(path, request);
