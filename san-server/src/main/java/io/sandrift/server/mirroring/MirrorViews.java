@@ -1,7 +1,5 @@
 package io.sandrift.server.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.mirroring.link.Pair;
 import io.sandrift.server.mirroring.link.Pairs;
 import io.sandrift.server.mirroring.site.KeptSnapshots;
@@ -23,10 +21,10 @@ import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.mirrors.MirrorList;
 import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.api.mirrors.PairView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.VolumeMirror;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -34,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -91,26 +90,21 @@ public final class MirrorViews {
         asksPeer ? new PeerWatch(site, records, pairs).tryRefresh(mirror).orElse(mirror) : mirror);
   }
 
-  /** Extends {@code others} with the field {@code mirror} for the volumes that have one. */
-  public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
+  /** Finds the mirror that a volume belongs to or has left, among the mirrors as they are now. */
+  public Function<Volume, Optional<VolumeView.Membership>> memberships() {
     Map<VolumeId, Mirror> mirrors = new HashMap<>();
     records
         .cached()
         .forEach(mirror -> mirror.allVolumes().forEach(member -> mirrors.put(member.id(), mirror)));
-    return volume -> {
-      ObjectNode fields = others.apply(volume);
-      Mirror mirror = mirrors.get(volume.id());
-      return mirror == null
-          ? fields
-          : fields.set(
-              VolumeMirror.FIELD,
-              Json.MAPPER.valueToTree(
-                  new VolumeMirror(
-                      mirror.name(),
-                      mirror.pair(),
-                      mirror.site().role(),
-                      mirror.hasDeparted(volume.id()))));
-    };
+    return volume ->
+        Optional.ofNullable(mirrors.get(volume.id()))
+            .map(
+                mirror ->
+                    new VolumeView.Membership(
+                        mirror.name(),
+                        mirror.pair(),
+                        OpenEnum.of(mirror.site().role()),
+                        mirror.hasDeparted(volume.id())));
   }
 
   public PairView of(Pair pair) {

@@ -97,6 +97,9 @@ import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.api.volumes.ImportView;
+import io.sandrift.volume.api.volumes.TrafficView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -111,6 +114,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -288,6 +292,24 @@ final class AdminResources {
             link));
   }
 
+  private Function<Volume, VolumeView.Features> features(List<Volume> all) {
+    Function<Volume, TrafficView> traffic = use.of(all);
+    Function<Volume, Optional<VolumeView.Membership>> mirrors =
+        jobs.mirroring().views().memberships();
+    DamageMarks damage = damage();
+    return volume -> {
+      ImportView mark = imports.markOf(volume).orElse(null);
+      return new VolumeView.Features(
+          use.limitsInForce(volume),
+          traffic.apply(volume),
+          mirrors.apply(volume).orElse(null),
+          mark,
+          clones.copyOf(volume).orElse(null),
+          // A restore marks its volume while it writes, and "incomplete" says that better.
+          mark == null && RecoveryResource.isDamaged(volume, damage, storage.catalogCache()));
+    };
+  }
+
   private VolumeViews views() {
     ServiceClassTypoCheck classes =
         new ServiceClassTypoCheck(
@@ -305,12 +327,7 @@ final class AdminResources {
         redundancies,
         lineageLookup,
         classes,
-        all ->
-            RecoveryResource.addedTo(
-                clones.addedTo(
-                    imports.addedTo(jobs.mirroring().views().addedTo(use.fieldsOf(all)))),
-                damage(),
-                storage.catalogCache()),
+        this::features,
         new VolumeDiskQuery(
             volumes.data().disks().service()::sharesOf,
             volumes.data().online()::mapOf,

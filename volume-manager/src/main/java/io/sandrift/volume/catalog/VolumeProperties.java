@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * <p>To add a property, add a component to {@link FixedProperties} or {@link LiveProperties}, and
  * annotate it with {@link Described}. Everything else is derived from that: its JSON field, the
  * options of {@code sandrift volume create} and {@code set}, the rows of {@code show}, and the
- * OpenAPI document.
+ * OpenAPI document. Only {@code PropertiesView}, the admin API's answer, needs the component too.
  */
 public final class VolumeProperties {
 

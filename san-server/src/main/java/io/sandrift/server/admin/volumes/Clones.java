@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
@@ -8,8 +7,8 @@ import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
-import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.operations.OperationState;
+import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
@@ -25,8 +24,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Creates clones for the admin API: linked ones, which share their origin's data, and independent
@@ -95,12 +94,9 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     return KIND + "-" + clone.id();
   }
 
-  /** Extends {@code others} with the field {@code copy} for volumes that are being copied. */
-  public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
-    return volume ->
-        volume.isBeingCopied()
-            ? others.apply(volume).set("copy", AnswerJson.write(operation(volume).view()))
-            : others.apply(volume);
+  /** The operation that fills a volume, while it is being copied. */
+  public Optional<OperationView> copyOf(Volume volume) {
+    return volume.isBeingCopied() ? Optional.of(operation(volume).view()) : Optional.empty();
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -15,6 +13,7 @@ import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.api.volumes.ImportView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -74,13 +73,9 @@ public final class ImportResource implements AdminResource {
         .delete(PATH, Role.OPERATOR.orPrefix(), this::end);
   }
 
-  /** Extends {@code others} with the field {@code import} for incomplete volumes. */
-  public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
-    return volume -> {
-      ObjectNode fields = others.apply(volume);
-      marks.cached(volume.id()).ifPresent(mark -> fields.set("import", view(mark)));
-      return fields;
-    };
+  /** The mark of an incomplete volume, without asking ZooKeeper. */
+  public Optional<ImportView> markOf(Volume volume) {
+    return marks.cached(volume.id()).map(ImportResource::view);
   }
 
   /** The cluster's other warnings, and one that names the incomplete volumes. */
@@ -109,10 +104,7 @@ public final class ImportResource implements AdminResource {
 
   private void show(Exchange exchange) {
     exchange.answer(
-        marks
-            .read(volume(exchange).id())
-            .map(ImportResource::view)
-            .orElseGet(() -> JsonNodeFactory.instance.objectNode().put("incomplete", false)));
+        marks.read(volume(exchange).id()).map(ImportResource::view).orElse(ImportView.NONE));
   }
 
   private void begin(Exchange exchange) {
@@ -208,13 +200,7 @@ public final class ImportResource implements AdminResource {
     return VolumesResource.find(exchange, catalog);
   }
 
-  private static ObjectNode view(ImportMark mark) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("incomplete", true)
-        .put("id", mark.id())
-        .put("source", mark.source())
-        .put("began", mark.began().toString())
-        .put("initiator", mark.initiator());
+  private static ImportView view(ImportMark mark) {
+    return new ImportView(true, mark.id(), mark.source(), mark.began(), mark.initiator());
   }
 }

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.volumes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -10,13 +9,19 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.iscsi.qos.ClassLimits;
+import io.sandrift.volume.api.volumes.ClassLimitsList;
+import io.sandrift.volume.api.volumes.ClassLimitsView;
+import io.sandrift.volume.api.volumes.LimitsView;
+import io.sandrift.volume.api.volumes.VolumeLimitsView;
 import io.sandrift.volume.catalog.Limits;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -90,36 +95,33 @@ public final class LimitsResource implements AdminResource {
   }
 
   private void listClasses(Exchange exchange) {
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    view.putArray("classes").addAll(classes.names().stream().map(this::view).toList());
-    exchange.answer(view);
+    exchange.answer(new ClassLimitsList(classes.names().stream().map(this::view).toList()));
   }
 
-  private ObjectNode view(Volume volume, Caller caller) {
+  private VolumeLimitsView view(Volume volume, Caller caller) {
     String serviceClass = volume.fixed().serviceClass();
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("volume", volume.name().value())
-            .put("serviceClass", serviceClass);
-    view.set("own", volume.live().limits().json());
-    view.set("ofClass", classes.of(serviceClass).json());
-    use.temporaryLimitOf(volume)
-        .ifPresent(
-            limit -> {
-              ObjectNode temporary = view.putObject("temporary").put("maxIops", limit.maxIops());
-              if (caller.sees(new VolumeName(limit.protects()))) {
-                temporary.put("protects", limit.protects());
-              }
-            });
-    return view.setAll(use.of(volume));
+    VolumeLimitsView.Temporary temporary =
+        use.temporaryLimitOf(volume)
+            .map(
+                limit ->
+                    new VolumeLimitsView.Temporary(
+                        limit.maxIops(),
+                        caller.sees(new VolumeName(limit.protects())) ? limit.protects() : null))
+            .orElse(null);
+    GatheredReplies traffic = use.ask(List.of(volume));
+    return new VolumeLimitsView(
+        volume.name().value(),
+        serviceClass,
+        LimitsView.of(volume.live().limits()),
+        LimitsView.of(classes.of(serviceClass)),
+        temporary,
+        use.limitsInForce(volume),
+        VolumeTrafficQuery.sum(volume, traffic),
+        traffic.missingServers());
   }
 
-  private ObjectNode view(String serviceClass) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("serviceClass", serviceClass)
-        .set("limits", classes.of(serviceClass).json());
+  private ClassLimitsView view(String serviceClass) {
+    return new ClassLimitsView(serviceClass, LimitsView.of(classes.of(serviceClass)));
   }
 
   private Volume volume(Exchange exchange) {

@@ -1,12 +1,11 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.volume.api.volumes.ParsedView;
 import io.sandrift.volume.catalog.Bandwidth;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.NewSize;
@@ -35,21 +34,21 @@ public final class ParseResource implements AdminResource {
     exchange.answer(Problem.checked(422, () -> parse(exchange.path("kind"), text)));
   }
 
-  private static ObjectNode parse(String kind, String text) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+  private static ParsedView parse(String kind, String text) {
+
     return switch (kind) {
-      case "size" -> answer.put("value", ByteSize.parse(text).bytes());
-      case "rate" -> answer.put("value", Bandwidth.parse(text).bytes());
-      case "count" -> answer.put("value", Counts.parse(text));
+      case "size" -> ParsedView.of(ByteSize.parse(text).bytes());
+      case "rate" -> ParsedView.of(Bandwidth.parse(text).bytes());
+      case "count" -> ParsedView.of(Counts.parse(text));
       case "new-size" -> {
         NewSize size = NewSize.parse(text);
-        yield answer.put("value", size.size().bytes()).put("added", size.isAdded());
+        yield new ParsedView(size.size().bytes(), size.isAdded(), null);
       }
       case "interval" -> {
         Interval interval = Interval.parse(text);
-        yield answer.put("value", interval.length().toSeconds()).put("name", interval.toString());
+        yield new ParsedView(interval.length().toSeconds(), null, interval.toString());
       }
-      case "duration" -> answer.put("value", Durations.parse(text).toSeconds());
+      case "duration" -> ParsedView.of(Durations.parse(text).toSeconds());
       default ->
           throw new Problem(
               404, "the kinds are size, new-size, rate, count, duration and interval");

@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -14,6 +11,7 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
+import io.sandrift.volume.api.volumes.VolumeRecoveryView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -28,8 +26,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,12 +83,9 @@ public final class RecoveryResource implements AdminResource {
             .parameter("from")
             .orElseThrow(() -> new Problem(400, "say whose copies to keep: ?from=SERVER"));
     ForcedRecovery recovery = plan(volume, RequestBody.serverId(from));
-    ObjectNode view = view(volume, recovery);
-    obstacle(
-            recovery,
-            exchange.parameter("isOff").map(list -> List.of(list.split(",", -1))).orElse(List.of()))
-        .ifPresent(why -> view.put("obstacle", why));
-    exchange.answer(view);
+    List<String> saidOff =
+        exchange.parameter("isOff").map(list -> List.of(list.split(",", -1))).orElse(List.of());
+    exchange.answer(view(volume, recovery, obstacle(recovery, saidOff).orElse(null)));
   }
 
   private void recover(Exchange exchange) {
@@ -121,22 +116,14 @@ public final class RecoveryResource implements AdminResource {
         volume,
         now -> taken.stream().allMatch(number -> now.partitions().get(number).hasPrimary()),
         SETTLE_TIMEOUT);
-    exchange.answer(view(volume, recovery));
+    exchange.answer(view(volume, recovery, null));
   }
 
-  /** Extends {@code others} with the field {@code damaged} for volumes that may have lost data. */
-  public static Function<Volume, ObjectNode> addedTo(
-      Function<Volume, ObjectNode> others, DamageMarks marks, CatalogCache catalogCache) {
-    return volume -> {
-      ObjectNode fields = others.apply(volume);
-      LineageDamage damage = marks.cached(volume.lineage());
-      // A restore marks its volume while it writes, and "incomplete" says that better.
-      boolean isDamaged =
-          !fields.has("import")
-              && !damage.equals(LineageDamage.NONE)
-              && damage.affects(catalogCache.lineage(volume.lineage()), volume.id());
-      return isDamaged ? fields.put("damaged", true) : fields;
-    };
+  /** Whether a volume may have lost data, without asking ZooKeeper. */
+  public static boolean isDamaged(Volume volume, DamageMarks marks, CatalogCache catalogCache) {
+    LineageDamage damage = marks.cached(volume.lineage());
+    return !damage.equals(LineageDamage.NONE)
+        && damage.affects(catalogCache.lineage(volume.lineage()), volume.id());
   }
 
   private ForcedRecovery plan(Volume volume, ServerId from) {
@@ -175,29 +162,28 @@ public final class RecoveryResource implements AdminResource {
     throw changed();
   }
 
-  private ObjectNode view(Volume volume, ForcedRecovery recovery) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("volume", volume.name().value())
-            .put("from", recovery.from().value())
-            .put("fingerprint", recovery.fingerprint())
-            .put("taken", recovery.recoveredPartitions().size())
-            .put("of", volume.fixed().partitions());
-    view.set("mustBeOff", Views.names(recovery.mustBeOff()));
-    view.set("givenUp", Views.names(recovery.abandonedServers()));
-    recovery.unseenDisks().forEach(view.putArray("unseenDisks")::add);
-    ArrayNode partitions = view.putArray("partitions");
-    for (ForcedRecovery.Step step : recovery.steps()) {
-      ObjectNode element =
-          partitions
-              .addObject()
-              .put("partition", step.partition().number())
-              .put("copy", step.copy().toString())
-              .put("outcome", step.outcome());
-      step.better().ifPresent(server -> element.put("leftFor", server.value()));
-    }
-    return Views.withRelatives(view, volume, lineageLookup.of(volume));
+  private VolumeRecoveryView view(
+      Volume volume, ForcedRecovery recovery, @Nullable String obstacle) {
+    return new VolumeRecoveryView(
+        volume.name().value(),
+        recovery.from().value(),
+        recovery.fingerprint(),
+        recovery.recoveredPartitions().size(),
+        volume.fixed().partitions(),
+        Views.texts(recovery.mustBeOff()),
+        Views.texts(recovery.abandonedServers()),
+        List.copyOf(recovery.unseenDisks()),
+        recovery.steps().stream().map(RecoveryResource::view).toList(),
+        Views.relatives(volume, lineageLookup.of(volume)),
+        obstacle);
+  }
+
+  private static VolumeRecoveryView.Partition view(ForcedRecovery.Step step) {
+    return new VolumeRecoveryView.Partition(
+        step.partition().number(),
+        step.copy().toString(),
+        step.outcome(),
+        step.better().map(ServerId::value).orElse(null));
   }
 
   private static Problem changed() {

@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -14,7 +11,9 @@ import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.access.AccessLists;
-import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.api.volumes.PurgeView;
+import io.sandrift.volume.api.volumes.TrashView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -38,11 +37,11 @@ public final class TrashResource implements AdminResource {
   private final AccessLists access;
   private final LineageLookup lineageLookup;
   private final UsageQuery usageQuery;
-  private final Function<Volume, ObjectNode> views;
+  private final Function<Volume, VolumeView> views;
   private final ZooKeeperStatus coordination;
 
   /**
-   * @param views see {@link VolumesResource#settledView}
+   * @param views see {@link VolumeViews#settledView}
    */
   public TrashResource(
       Trash trash,
@@ -50,7 +49,7 @@ public final class TrashResource implements AdminResource {
       AccessLists access,
       LineageLookup lineageLookup,
       UsageQuery usageQuery,
-      Function<Volume, ObjectNode> views,
+      Function<Volume, VolumeView> views,
       ZooKeeperStatus coordination) {
     this.trash = trash;
     this.transitions = transitions;
@@ -76,37 +75,31 @@ public final class TrashResource implements AdminResource {
         exchange.parameter("volume").map(this::matching).orElseGet(this::newestFirst);
     Map<VolumeId, UsageQuery.Share> usage =
         usageQuery.totals(volumes.stream().map(Volume::lineage).toList());
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer.put("retentionSeconds", trash.retention().toSeconds());
-    answer.putArray("olderServers");
-    ArrayNode list = answer.putArray("volumes");
-    for (Volume volume : volumes) {
-      list.add(
-          view(
-              volume,
-              lineageLookup.ofListed(volume),
-              Objects.requireNonNull(usage.get(volume.lineage()))));
-    }
-    exchange.answer(answer);
+    List<TrashView.Entry> entries =
+        volumes.stream()
+            .map(
+                volume ->
+                    view(
+                        volume,
+                        lineageLookup.ofListed(volume),
+                        Objects.requireNonNull(usage.get(volume.lineage()))))
+            .toList();
+    exchange.answer(new TrashView(trash.retention().toSeconds(), List.of(), entries));
   }
 
-  private static ObjectNode view(Volume volume, NamedLineage family, UsageQuery.Share usage) {
+  private static TrashView.Entry view(Volume volume, NamedLineage family, UsageQuery.Share usage) {
     VolumeStatus.Deletion deletion = volume.deletion();
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", deletion.name().value())
-            .put("id", volume.id().toString())
-            .put("reservedName", volume.name().value())
-            .put("sizeBytes", volume.sizeBytes())
-            .put("deleted", deletion.at().toString())
-            .put("until", String.valueOf(deletion.trashedUntil()))
-            .put("snapshots", family.snapshotsOf(volume).size())
-            .put("keepsSnapshots", deletion.keepsSnapshots());
-    if (family.volumes().size() == 1) {
-      view.put("allocatedBytes", usage.allocatedBytes());
-    }
-    return view.set(Labels.FIELD, volume.labels().json());
+    return new TrashView.Entry(
+        deletion.name().value(),
+        volume.id().toString(),
+        volume.name().value(),
+        volume.sizeBytes(),
+        deletion.at(),
+        Objects.requireNonNull(deletion.trashedUntil()),
+        family.snapshotsOf(volume).size(),
+        deletion.keepsSnapshots(),
+        family.volumes().size() == 1 ? usage.allocatedBytes() : null,
+        volume.labels().values());
   }
 
   private void restore(Exchange exchange) {
@@ -133,7 +126,7 @@ public final class TrashResource implements AdminResource {
       throw new Problem(
           404, "volume '" + found.get(0).deletion().name() + "' has just left the trash");
     }
-    exchange.answer(JsonNodeFactory.instance.objectNode().put("purged", 1));
+    exchange.answer(new PurgeView(1));
   }
 
   private void empty(Exchange exchange) {
@@ -145,7 +138,7 @@ public final class TrashResource implements AdminResource {
       exchange.concerns(volume.deletion().name().value());
       purged += trash.purge(volume, exchange.caller().name() + " has emptied the trash") ? 1 : 0;
     }
-    exchange.answer(JsonNodeFactory.instance.objectNode().put("purged", purged));
+    exchange.answer(new PurgeView(purged));
   }
 
   /** At least one, the newest first. */

@@ -1,11 +1,10 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.api.volumes.VolumeDefaultsView;
 
 /**
  * Serves {@code /v1/volume-defaults}: reports the replica count and cache mode that a new volume
@@ -27,10 +26,6 @@ public final class VolumeDefaultsResource implements AdminResource {
   }
 
   private void show(Exchange exchange) {
-    exchange.answer(
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("replicas", admission.byDefault())
-            .put(CacheMode.FIELD, cacheMode.setting().word()));
+    exchange.answer(new VolumeDefaultsView(admission.byDefault(), cacheMode.setting().word()));
   }
 }

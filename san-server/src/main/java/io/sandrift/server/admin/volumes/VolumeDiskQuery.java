@@ -1,13 +1,12 @@
 package io.sandrift.server.admin.volumes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.disks.DiskShare;
+import io.sandrift.volume.api.volumes.VolumeView.Place;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.DiskClass;
@@ -55,14 +54,14 @@ public final class VolumeDiskQuery {
   }
 
   /**
-   * The fields to add to a volume's view.
+   * The places of a volume's copies; empty if it has no partition map yet.
    *
    * @param answering the servers that are worth asking
    */
-  ObjectNode of(Volume volume, Collection<ServerId> answering) {
+  List<Place> of(Volume volume, Collection<ServerId> answering) {
     PartitionMap map = maps.apply(volume.lineage()).orElse(null);
     if (map == null) {
-      return Json.MAPPER.createObjectNode();
+      return List.of();
     }
     Map<ServerId, List<DiskShare>> shares = new HashMap<>();
     peers
@@ -82,10 +81,9 @@ public final class VolumeDiskQuery {
   }
 
   /** Copies whose disk isn't known, as at a silent or older server, are listed by server alone. */
-  static ObjectNode view(
+  static List<Place> view(
       PartitionMap map, String pin, Map<ServerId, List<DiskShare>> shares, Standings standings) {
-    ObjectNode view = Json.MAPPER.createObjectNode();
-    ArrayNode places = view.putArray("places");
+    List<Place> places = new ArrayList<>();
     for (ServerId server : new TreeSet<>(map.servers())) {
       List<Integer> unknown =
           new ArrayList<>(
@@ -95,36 +93,37 @@ public final class VolumeDiskQuery {
                   .toList());
       for (DiskShare share : shares.getOrDefault(server, List.of())) {
         unknown.removeAll(new TreeSet<>(share.partitions()));
-        ObjectNode place =
-            place(map, server, share.partitions(), standings)
-                .put("disk", share.disk())
-                .put("usedBytes", share.usedBytes());
         String found = share.diskClass();
-        if (found != null) {
-          place
-              .put("diskClass", found)
-              .put("outsideClass", !pin.equals(DiskClass.ANY) && !pin.equals(found));
-        }
-        places.add(place);
+        places.add(
+            new Place(
+                server.value(),
+                share.partitions().size(),
+                aside(map, server, share.partitions(), standings),
+                share.disk(),
+                share.usedBytes(),
+                found,
+                found == null ? null : !pin.equals(DiskClass.ANY) && !pin.equals(found)));
       }
       if (!unknown.isEmpty()) {
-        places.add(place(map, server, unknown, standings));
+        places.add(
+            new Place(
+                server.value(),
+                unknown.size(),
+                aside(map, server, unknown, standings),
+                null,
+                null,
+                null,
+                null));
       }
     }
-    return view;
+    return places;
   }
 
-  private static ObjectNode place(
+  private static long aside(
       PartitionMap map, ServerId server, List<Integer> partitions, Standings standings) {
-    long aside =
-        partitions.stream()
-            .filter(p -> !map.entry(p).inSync().contains(server))
-            .filter(p -> standings.of(map.volume(), p, server) == Standing.ASIDE)
-            .count();
-    return Json.MAPPER
-        .createObjectNode()
-        .put("server", server.value())
-        .put("copies", partitions.size())
-        .put("aside", aside);
+    return partitions.stream()
+        .filter(p -> !map.entry(p).inSync().contains(server))
+        .filter(p -> standings.of(map.volume(), p, server) == Standing.ASIDE)
+        .count();
   }
 }

@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -13,14 +10,19 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.volumes.VolumeMapView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
+import io.sandrift.volume.redundancy.CopyState;
 import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.redundancy.Redundancy;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,15 +83,10 @@ public final class VolumeMapResource implements AdminResource {
                     "volume '" + volume.name() + "' isn't placed yet; repeat in a moment"));
   }
 
-  private ObjectNode view(
+  private VolumeMapView view(
       Redundancy redundancy, PartitionMap map, Map<ServerId, UsageQuery.Share> usageQuery) {
     Volume volume = redundancy.volume();
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("volume", volume.name().value())
-            .put("version", map.version());
-    view.set("redundancy", Views.redundancy(redundancy, redundancies.advice(redundancy)));
+
     Map<ServerId, Integer> counts = new TreeMap<>();
     map.servers().forEach(server -> counts.put(server, 0));
     usageQuery.forEach(
@@ -99,55 +96,57 @@ public final class VolumeMapResource implements AdminResource {
           }
         });
     map.entries().forEach(entry -> counts.merge(entry.primary(), 1, Integer::sum));
-    ArrayNode servers = view.putArray("servers");
+    List<VolumeMapView.Server> servers = new ArrayList<>();
     counts.forEach(
         (server, partitions) ->
             servers.add(
-                server(volume, server, partitions, usageQuery.get(server))
-                    .put("copies", copiesAt(server, map))));
-    ArrayNode partitions = view.putArray("partitions");
-    redundancy.partitions().forEach(each -> partitions.add(partition(each)));
-    return view;
+                server(volume, server, partitions, copiesAt(server, map), usageQuery.get(server))));
+    return new VolumeMapView(
+        volume.name().value(),
+        map.version(),
+        Views.redundancy(redundancy, redundancies.advice(redundancy)),
+        servers,
+        redundancy.partitions().stream().map(VolumeMapResource::partition).toList());
   }
 
   private static long copiesAt(ServerId server, PartitionMap map) {
     return map.entries().stream().filter(entry -> entry.replicas().contains(server)).count();
   }
 
-  private static ObjectNode partition(PartitionHealth partition) {
+  private static VolumeMapView.Partition partition(PartitionHealth partition) {
     PartitionState entry = partition.entry();
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("partition", partition.number())
-            .put("server", entry.primary().value())
-            .put("epoch", entry.epoch())
-            .put("served", partition.hasPrimary());
-    view.set("replicas", Views.names(entry.replicas()));
-    view.set("inSync", Views.names(entry.inSync()));
-    ObjectNode copies = view.putObject("copies");
-    entry.replicas().forEach(server -> copies.put(server.value(), partition.at(server).toString()));
-    return view;
+    Map<String, OpenEnum<CopyState>> copies = new LinkedHashMap<>();
+    entry
+        .replicas()
+        .forEach(server -> copies.put(server.value(), OpenEnum.of(partition.at(server))));
+    return new VolumeMapView.Partition(
+        partition.number(),
+        entry.primary().value(),
+        entry.epoch(),
+        partition.hasPrimary(),
+        Views.texts(entry.replicas()),
+        Views.texts(entry.inSync()),
+        copies);
   }
 
-  private static ObjectNode server(
-      Volume volume, ServerId server, int partitions, UsageQuery.@Nullable Share share) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("server", server.value())
-            .put("partitions", partitions);
-    if (share == null) {
-      return view.put(
-          "missing",
-          MissingDisk.isPlaceholder(server)
-              ? MissingDisk.inWords(server + " had the newest copy")
-              : "server " + server + " is down");
+  private static VolumeMapView.Server server(
+      Volume volume,
+      ServerId server,
+      int partitions,
+      long copies,
+      UsageQuery.@Nullable Share share) {
+    if (share == null || !share.missing().isEmpty()) {
+      String missing = share == null ? whyDown(server) : share.missing();
+      return new VolumeMapView.Server(server.value(), partitions, missing, null, null, copies);
     }
-    if (!share.missing().isEmpty()) {
-      return view.put("missing", share.missing());
-    }
-    return view.put("extents", share.extentBytes() / volume.fixed().stripeUnitBytes())
-        .put("allocatedBytes", share.allocatedBytes());
+    long extents = share.extentBytes() / volume.fixed().stripeUnitBytes();
+    return new VolumeMapView.Server(
+        server.value(), partitions, null, extents, share.allocatedBytes(), copies);
+  }
+
+  private static String whyDown(ServerId server) {
+    return MissingDisk.isPlaceholder(server)
+        ? MissingDisk.inWords(server + " had the newest copy")
+        : "server " + server + " is down";
   }
 }

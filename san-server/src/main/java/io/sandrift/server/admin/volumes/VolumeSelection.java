@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
@@ -9,6 +8,8 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.volume.api.volumes.TrafficView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -123,15 +124,16 @@ final class VolumeSelection {
   }
 
   private Order<Volume> order(
-      Function<Volume, NamedLineage> families, Function<String, ToLongFunction<Volume>> use) {
+      Function<Volume, NamedLineage> families,
+      Function<ToLongFunction<TrafficView>, ToLongFunction<Volume>> use) {
     Order<Volume> order = Order.byKey(volume -> volume.name().value(), sort.reversed());
     return switch (sort.column()) {
       case NAME -> order;
       case SIZE -> order.byNumber(Volume::sizeBytes);
       case USED -> order.byNumber(dataBytes(families));
       case SESSIONS -> order.byNumber(figure(UsageQuery.Figure.SESSIONS));
-      case IOPS -> order.byNumber(use.apply("iops"));
-      case THROUGHPUT -> order.byNumber(use.apply("bytesPerSecond"));
+      case IOPS -> order.byNumber(use.apply(TrafficView::iops));
+      case THROUGHPUT -> order.byNumber(use.apply(TrafficView::bytesPerSecond));
       case CREATED -> order.byNumber(volume -> volume.created().toEpochMilli());
       case CLASS -> order.byText(volume -> volume.fixed().serviceClass());
       case REPLICAS -> order.byNumber(volume -> volume.live().replicas());
@@ -162,13 +164,15 @@ final class VolumeSelection {
 
   /** One field of the volumes' traffic. Only volumes with sessions have any, or are asked about. */
   private ToLongFunction<Volume> use(
-      List<Volume> volumes, VolumeViews.MoreFields more, String field) {
+      List<Volume> volumes, VolumeViews.MoreFields more, ToLongFunction<TrafficView> field) {
     ToLongFunction<Volume> sessions = figure(UsageQuery.Figure.SESSIONS);
     List<Volume> mounted = volumes.stream().filter(each -> sessions.applyAsLong(each) > 0).toList();
-    Function<Volume, ObjectNode> fields = more.of(mounted);
+    Function<Volume, VolumeView.Features> features = more.of(mounted);
     Map<VolumeId, Long> values = new HashMap<>();
-    mounted.forEach(
-        each -> values.put(each.id(), fields.apply(each).path("use").path(field).asLong()));
+    for (Volume each : mounted) {
+      TrafficView use = features.apply(each).use();
+      values.put(each.id(), use == null ? 0 : field.applyAsLong(use));
+    }
     return volume -> values.getOrDefault(volume.id(), 0L);
   }
 

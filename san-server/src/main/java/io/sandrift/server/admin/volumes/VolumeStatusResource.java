@@ -8,6 +8,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.sessions.Detachments;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -27,11 +28,11 @@ public final class VolumeStatusResource implements AdminResource {
   private final Detachments detachments;
   private final Consumer<Volume> requireManageable;
   private final Consumer<Volume> requireUnprotectable;
-  private final Function<Volume, ObjectNode> views;
+  private final Function<Volume, VolumeView> views;
   private final ZooKeeperStatus coordination;
 
   /**
-   * @param views see {@link VolumesResource#settledView}
+   * @param views see {@link VolumeViews#settledView}
    */
   public VolumeStatusResource(
       VolumeCatalog catalog,
@@ -39,7 +40,7 @@ public final class VolumeStatusResource implements AdminResource {
       Detachments detachments,
       Consumer<Volume> requireManageable,
       Consumer<Volume> requireUnprotectable,
-      Function<Volume, ObjectNode> views,
+      Function<Volume, VolumeView> views,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.transitions = transitions;

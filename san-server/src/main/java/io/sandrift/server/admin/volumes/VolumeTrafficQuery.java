@@ -9,6 +9,8 @@ import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.volume.api.volumes.LimitsView;
+import io.sandrift.volume.api.volumes.TrafficView;
 import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
@@ -41,38 +43,45 @@ public final class VolumeTrafficQuery {
     peers.serve(TOPIC, (from, names) -> here(names));
   }
 
-  /** Asks once, and gives the fields {@code limits} and {@code use} of each of these volumes. */
-  public Function<Volume, ObjectNode> fieldsOf(List<Volume> volumes) {
+  /** Asks once, and gives the I/O of each of these volumes. */
+  public Function<Volume, TrafficView> of(List<Volume> volumes) {
     GatheredReplies answers = ask(volumes);
-    return volume -> fields(volume, answers);
+    return volume -> sum(volume, answers);
   }
 
-  /** The same for one volume, with the servers that are {@code missing}. */
-  ObjectNode of(Volume volume) {
-    GatheredReplies answers = ask(List.of(volume));
-    return fields(volume, answers).set("missing", answers.missing());
+  /** A volume's own limits, and its class's for those that it lacks. */
+  public LimitsView limitsInForce(Volume volume) {
+    return LimitsView.of(qos.classes().inForce(volume));
   }
 
   Optional<NeighbourLimit> temporaryLimitOf(Volume volume) {
     return qos.loweredFor(volume.name().value());
   }
 
-  private GatheredReplies ask(List<Volume> volumes) {
+  GatheredReplies ask(List<Volume> volumes) {
     ArrayNode names = Json.MAPPER.createArrayNode();
     volumes.forEach(volume -> names.add(volume.status().target().value()));
     return GatheredReplies.from(peers.askAll(servers.get(), TOPIC, names, TIMEOUT));
   }
 
-  private ObjectNode fields(Volume volume, GatheredReplies answers) {
+  static TrafficView sum(Volume volume, GatheredReplies answers) {
     Traffic sum =
         answers.views().stream()
             .map(answer -> answer.path(volume.status().target().value()))
             .filter(JsonNode::isObject)
             .map(use -> Json.MAPPER.convertValue(use, Traffic.class))
             .reduce(Traffic.NONE, Traffic::plus);
-    ObjectNode fields = Json.MAPPER.createObjectNode();
-    fields.set("limits", qos.classes().inForce(volume).json());
-    return fields.set("use", sum.json());
+    return view(sum);
+  }
+
+  /** Rounds rates as the admin API shows them. */
+  static TrafficView view(Traffic rates) {
+    double seconds = rates.busySeconds() + rates.heldSeconds();
+    return new TrafficView(
+        Math.round(rates.commands()),
+        Math.round(rates.bytes()),
+        rates.commands() == 0 ? 0 : Math.round(1e6 * seconds / rates.commands()),
+        seconds == 0 ? 0 : Math.round(100 * rates.heldSeconds() / seconds) / 100.0);
   }
 
   private JsonNode here(JsonNode names) {

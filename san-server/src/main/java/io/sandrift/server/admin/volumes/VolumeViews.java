@@ -1,9 +1,7 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.query.NamedLineage;
@@ -11,20 +9,25 @@ import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.api.volumes.PropertiesView;
+import io.sandrift.volume.api.volumes.VolumeList;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.listing.Slice;
 import io.sandrift.volume.redundancy.Redundancy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Builds the admin API's JSON for volumes, with usage and redundancy gathered from the servers. It
+ * Builds the admin API's views of volumes, with usage and redundancy gathered from the servers. It
  * can first wait for a recent change to take effect.
  */
 public final class VolumeViews {
@@ -38,11 +41,11 @@ public final class VolumeViews {
   /** After so long a new volume is opened, so that it doesn't wait behind a rebuild of others. */
   private static final Duration OPEN_AFTER = Duration.ofSeconds(2);
 
-  /** Fields that another feature adds to the views of volumes. */
+  /** Fields that other features add to the views of volumes. */
   @FunctionalInterface
   public interface MoreFields {
     /** Called once for all volumes of an answer; may ask other servers. */
-    Function<Volume, ObjectNode> of(List<Volume> volumes);
+    Function<Volume, VolumeView.Features> of(List<Volume> volumes);
   }
 
   private final ServedVolumes served;
@@ -77,7 +80,7 @@ public final class VolumeViews {
   }
 
   /** The page of volumes that the request selects. */
-  ObjectNode page(Exchange exchange, Supplier<List<Volume>> all) {
+  VolumeList page(Exchange exchange, Supplier<List<Volume>> all) {
     VolumeSelection selection =
         Problem.checked(400, () -> new VolumeSelection(exchange, usageQuery, redundancies));
     List<Volume> volumes = all.get();
@@ -86,20 +89,23 @@ public final class VolumeViews {
         selection.matching(volumes.stream().filter(each -> !each.isDeleted()).toList());
     Slice<Volume> page = selection.page(matching, familyOf, more);
     RedundancyQuery.Poll survey = redundancies.poll(page.elements());
-    Function<Volume, ObjectNode> moreOf = more.of(page.elements());
+    Function<Volume, VolumeView.Features> moreOf = more.of(page.elements());
     Map<VolumeId, UsageQuery.Share> totals =
         usageQuery.totals(page.elements().stream().map(Volume::id).toList());
-    return ListRequest.answer(
-        "volumes",
-        page,
-        matching.size(),
-        volume ->
-            view(
-                    volume,
-                    familyOf.apply(volume),
-                    survey,
-                    Objects.requireNonNull(totals.get(volume.id())))
-                .setAll(moreOf.apply(volume)));
+    List<VolumeView> views =
+        page.elements().stream()
+            .map(
+                volume ->
+                    view(
+                        volume,
+                        familyOf.apply(volume),
+                        survey,
+                        Objects.requireNonNull(totals.get(volume.id())),
+                        moreOf.apply(volume),
+                        List.of(),
+                        List.of()))
+            .toList();
+    return new VolumeList(views, matching.size(), page.next().isEmpty() ? null : page.next());
   }
 
   /** Waits until this server has applied the volume's last change. */
@@ -115,64 +121,92 @@ public final class VolumeViews {
     }
   }
 
-  ObjectNode viewWithWarnings(Volume volume) {
-    ObjectNode view = view(volume);
-    warnings.apply(volume).forEach(warning -> view.withArray("warnings").add(warning));
-    return view;
-  }
-
-  ObjectNode withClassWarning(ObjectNode view, Volume volume, RequestBody asked) {
+  /** The view that answers a creation or a change, with the warnings that the request deserves. */
+  VolumeView viewWithWarnings(Volume volume, RequestBody asked, boolean provisionsMore) {
+    List<String> all = new ArrayList<>(provisionsMore ? warnings.apply(volume) : List.of());
     if (asked.has("serviceClass")) {
-      classes.warningFor(volume).ifPresent(warning -> view.withArray("warnings").add(warning));
+      classes.warningFor(volume).ifPresent(all::add);
     }
-    return view;
+    return view(volume, all);
   }
 
   /** A volume's view, once this server has applied its last change. */
-  public ObjectNode settledView(Volume volume) {
+  public VolumeView settledView(Volume volume) {
     settle(volume);
-    return view(volume);
+    return view(volume, List.of());
   }
 
   /** The view, and the disks of its copies. A silent server isn't waited for twice. */
-  ObjectNode viewWithPlaces(Volume volume) {
+  VolumeView viewWithPlaces(Volume volume) {
     Map<ServerId, UsageQuery.Share> shares = usageQuery.of(volume.id());
     List<ServerId> answering =
         shares.entrySet().stream()
             .filter(each -> each.getValue().missing().isEmpty())
             .map(Map.Entry::getKey)
             .toList();
-    return view(volume, shares).setAll(places.of(volume, answering));
+    return view(volume, shares, places.of(volume, answering), List.of());
   }
 
-  ObjectNode view(Volume volume) {
-    return view(volume, usageQuery.of(volume.id()));
+  private VolumeView view(Volume volume, List<String> warnings) {
+    return view(volume, usageQuery.of(volume.id()), List.of(), warnings);
   }
 
-  private ObjectNode view(Volume volume, Map<ServerId, UsageQuery.Share> shares) {
+  private VolumeView view(
+      Volume volume,
+      Map<ServerId, UsageQuery.Share> shares,
+      List<VolumeView.Place> places,
+      List<String> warnings) {
     return view(
-            volume,
-            lineageLookup.of(volume),
-            redundancies.poll(List.of(volume)),
-            UsageQuery.total(shares.values()))
-        .setAll(more.of(List.of(volume)).apply(volume));
+        volume,
+        lineageLookup.of(volume),
+        redundancies.poll(List.of(volume)),
+        UsageQuery.total(shares.values()),
+        more.of(List.of(volume)).apply(volume),
+        places,
+        warnings);
   }
 
-  private ObjectNode view(
-      Volume volume, NamedLineage family, RedundancyQuery.Poll survey, UsageQuery.Share total) {
+  private VolumeView view(
+      Volume volume,
+      NamedLineage lineage,
+      RedundancyQuery.Poll survey,
+      UsageQuery.Share total,
+      VolumeView.Features features,
+      List<VolumeView.Place> places,
+      List<String> warnings) {
     ServedVolumes.Served here = served.served(volume.id());
-    ObjectNode view = Views.volume(volume, here, total);
-    long most = family.lineage().points().isEmpty() ? volume.sizeBytes() : Long.MAX_VALUE;
-    survey
-        .of(volume)
-        .ifPresent(
-            redundancy ->
-                view.put("online", here.online() && redundancy.isServed())
-                    .put("dataBytes", Math.min(most, redundancy.dataBytes(total.allocatedBytes())))
-                    .<ObjectNode>set("servers", Views.primaries(redundancy))
-                    .set(
-                        "redundancy",
-                        Views.redundancy(redundancy, redundancies.advice(redundancy))));
-    return Views.withFamily(view, volume, family);
+    Optional<Redundancy> redundancy = survey.of(volume);
+    VolumeView.Family family = Views.family(volume, lineage);
+    boolean isCountedHere = family.countedAt() == null;
+    long maxDataBytes = lineage.lineage().points().isEmpty() ? volume.sizeBytes() : Long.MAX_VALUE;
+    Optional<Long> dataBytes =
+        isCountedHere
+            ? redundancy.map(now -> Math.min(maxDataBytes, now.dataBytes(total.allocatedBytes())))
+            : Optional.of(0L);
+    String from = Views.origin(volume);
+    return new VolumeView(
+        volume.name().value(),
+        volume.id().toString(),
+        PropertiesView.of(volume.live(), volume.fixed()),
+        volume.labels().values(),
+        isCountedHere ? total.allocatedBytes() : 0,
+        volume.created(),
+        volume.targetName(),
+        volume.status().isProtected(),
+        /* lun= */ 0,
+        here.online() && redundancy.map(Redundancy::isServed).orElse(true),
+        total.sessions(),
+        total.requests().localShare(),
+        volume.isDeleted() ? volume.deletion().at() : null,
+        from.isEmpty() ? null : from,
+        total.missing().isEmpty() ? null : total.missing(),
+        here.urls(),
+        dataBytes.orElse(null),
+        redundancy.map(Views::primaries).orElse(null),
+        redundancy.map(now -> Views.redundancy(now, redundancies.advice(now))).orElse(null),
+        family,
+        features,
+        places,
+        warnings);
   }
 }

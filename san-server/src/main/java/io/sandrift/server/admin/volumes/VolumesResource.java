@@ -126,7 +126,7 @@ public final class VolumesResource implements AdminResource {
     if (volume.isBeingCopied()) {
       exchange.accepted(
           Clones.operationOf(volume),
-          views.withClassWarning(views.viewWithWarnings(volume), volume, body));
+          views.viewWithWarnings(volume, body, /* provisionsMore= */ true));
       return;
     }
     if (creation.created()
@@ -138,7 +138,7 @@ public final class VolumesResource implements AdminResource {
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
     exchange.answer(
         creation.created() ? 201 : 200,
-        views.withClassWarning(views.viewWithWarnings(volume), volume, body));
+        views.viewWithWarnings(volume, body, /* provisionsMore= */ true));
   }
 
   private void show(Exchange exchange) {
@@ -173,9 +173,7 @@ public final class VolumesResource implements AdminResource {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
     views.settle(volume);
-    exchange.answer(
-        views.withClassWarning(
-            provisionsMore ? views.viewWithWarnings(volume) : views.view(volume), volume, body));
+    exchange.answer(views.viewWithWarnings(volume, body, provisionsMore));
   }
 
   private void admitChange(Caller caller, Volume before, Volume after) {

@@ -1,9 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -18,10 +14,15 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.diagnosis.CauseShare;
 import io.sandrift.server.monitoring.diagnosis.ClusterProfiler;
 import io.sandrift.server.monitoring.diagnosis.Diagnosis;
+import io.sandrift.server.monitoring.diagnosis.Forwarding;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
+import io.sandrift.server.monitoring.diagnosis.ZoneCrossing;
+import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.volumes.DiagnosisView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,7 @@ public final class WhyResource implements AdminResource {
     return starved;
   }
 
-  private ObjectNode view(Volume volume, int seconds, ClusterProfiler.Result seen) {
+  private DiagnosisView view(Volume volume, int seconds, ClusterProfiler.Result seen) {
     String name = volume.name().value();
     Traffic traffic = Diagnosis.traffic(seen.observations());
     Map<String, String> starved = starvedServers(volume, seen);
@@ -127,37 +128,50 @@ public final class WhyResource implements AdminResource {
     List<CauseShare> findings =
         Diagnosis.blaming(
             starved, Diagnosis.of(name, classes.inForce(volume), planner, seen.observations()));
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("volume", name)
-            .put("seconds", seconds)
-            .put("cause", findings.get(0).cause().toString())
-            .put("queueDepth", Math.round(10 * traffic.queueDepth()) / 10.0)
-            .set("use", traffic.json());
-    ArrayNode list = view.putArray("findings");
-    for (CauseShare finding : findings) {
-      list.addObject()
-          .put("cause", finding.cause().toString())
-          .put("share", Math.round(100 * finding.share()) / 100.0)
-          .put("subject", finding.subject())
-          .put("summary", finding.summary())
-          .put("advice", finding.advice());
-    }
-    view.set("locality", Json.MAPPER.valueToTree(watches.forwarding(volume, seen.observations())));
-    watches
-        .crossing(volume, seen.observations())
-        .ifPresent(zones -> view.set("zones", Json.MAPPER.valueToTree(zones)));
-    ArrayNode warnings = view.putArray("warnings");
-    diskTroubles.apply(volume).forEach(warnings::add);
+    List<String> warnings = new ArrayList<>(diskTroubles.apply(volume));
     planner.slow().stream()
         .filter(slow -> !starved.containsKey(slow.part().server().value()))
         .forEach(slow -> warnings.add(slow.inWords()));
-    ArrayNode missing = view.putArray("missing");
+    List<MissingServer> missing = new ArrayList<>();
     seen.missing()
-        .forEach(
-            (server, reason) ->
-                missing.addObject().put("server", server.value()).put("reason", reason));
-    return view;
+        .forEach((server, reason) -> missing.add(new MissingServer(server.value(), reason)));
+    return new DiagnosisView(
+        name,
+        seconds,
+        findings.get(0).cause().toString(),
+        Math.round(10 * traffic.queueDepth()) / 10.0,
+        VolumeTrafficQuery.view(traffic),
+        findings.stream().map(WhyResource::finding).toList(),
+        locality(watches.forwarding(volume, seen.observations())),
+        watches.crossing(volume, seen.observations()).map(WhyResource::zones).orElse(null),
+        warnings,
+        missing);
+  }
+
+  private static DiagnosisView.Finding finding(CauseShare finding) {
+    return new DiagnosisView.Finding(
+        finding.cause().toString(),
+        Math.round(100 * finding.share()) / 100.0,
+        finding.subject(),
+        finding.summary(),
+        finding.advice());
+  }
+
+  private static DiagnosisView.Locality locality(Forwarding forwarding) {
+    ServerId home = forwarding.homeServer();
+    return new DiagnosisView.Locality(
+        home == null ? null : home.value(),
+        forwarding.forwardedShare(),
+        forwarding.networkShare(),
+        forwarding.summary());
+  }
+
+  private static DiagnosisView.Zones zones(ZoneCrossing crossing) {
+    return new DiagnosisView.Zones(
+        List.copyOf(crossing.hosts()),
+        List.copyOf(crossing.servers()),
+        crossing.primaries(),
+        crossing.crossingShare(),
+        crossing.summary());
   }
 }

@@ -1,7 +1,5 @@
 package io.sandrift.server.iscsi.qos;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.iscsi.session.SessionCounters;
 
 /**
@@ -57,16 +55,5 @@ public record Traffic(
   /** How many commands a host keeps in flight, on average. */
   public double queueDepth() {
     return commands == 0 ? 0 : hostDepths / commands;
-  }
-
-  /** Rates as the admin API shows them. */
-  public ObjectNode json() {
-    double seconds = busySeconds + heldSeconds;
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("iops", Math.round(commands))
-        .put("bytesPerSecond", Math.round(bytes))
-        .put("latencyMicros", commands == 0 ? 0 : Math.round(1e6 * seconds / commands))
-        .put("limitedShare", seconds == 0 ? 0 : Math.round(100 * heldSeconds / seconds) / 100.0);
   }
 }

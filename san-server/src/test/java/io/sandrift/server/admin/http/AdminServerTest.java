@@ -25,6 +25,7 @@ import io.sandrift.server.admin.volumes.VolumeViews;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CacheMode;
@@ -579,7 +580,7 @@ class AdminServerTest {
                 redundancies,
                 lineages,
                 new ServiceClassTypoCheck(volumes::list, List.of(() -> List.of("gold"))),
-                all -> volume -> JSON.createObjectNode(),
+                all -> volume -> new VolumeView.Features(null, null, null, null, null, false),
                 new VolumeDiskQuery(
                     id -> List.of(),
                     id -> Optional.empty(),

@@ -2,9 +2,10 @@ package io.sandrift.server.admin.volumes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskShare;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.volumes.VolumeView.Place;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
@@ -29,30 +30,31 @@ class VolumeDiskQueryTest {
               PartitionState.first(List.of(A, B)),
               new PartitionState(2, List.of(A, B), List.of(A))));
 
-  private static JsonNode places(String pin, Standing standing) {
+  private static List<Place> places(String pin, Standing standing) {
     List<DiskShare> atA =
         List.of(
             new DiskShare("d1", "ssd", 9, List.of(0)), new DiskShare("d2", "hdd", 9, List.of(1)));
-    return VolumeDiskQuery.view(MAP, pin, Map.of(A, atA), (lineage, partition, server) -> standing)
-        .path("places");
+    return VolumeDiskQuery.view(MAP, pin, Map.of(A, atA), (lineage, partition, server) -> standing);
   }
 
   @Test
   void onlyAPinnedVolumeCanLieOutsideItsClass() {
-    assertThat(places("ssd", Standing.NORMAL).findValuesAsText("outsideClass"))
-        .containsExactly("false", "true");
-    assertThat(places("any", Standing.NORMAL).findValuesAsText("outsideClass"))
-        .containsOnly("false");
+    assertThat(places("ssd", Standing.NORMAL))
+        .extracting(Place::outsideClass)
+        .containsExactly(false, true, null);
+    assertThat(places("any", Standing.NORMAL))
+        .extracting(Place::outsideClass)
+        .containsExactly(false, false, null);
   }
 
   @Test
   void aCopyThatIsAsideIsNamedThoughItsServerIsSilent() {
-    assertThat(places("any", Standing.ASIDE).path(2))
+    assertThat(AnswerJson.write(places("any", Standing.ASIDE).get(2)))
         .hasToString("{\"server\":\"b\",\"copies\":2,\"aside\":1}");
   }
 
   @Test
   void aCopyThatIsOnlyBehindIsNotAside() {
-    assertThat(places("any", Standing.AVOIDED).findValuesAsText("aside")).containsOnly("0");
+    assertThat(places("any", Standing.AVOIDED)).extracting(Place::aside).containsOnly(0L);
   }
 }

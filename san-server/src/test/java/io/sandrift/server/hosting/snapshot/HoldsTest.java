@@ -3,7 +3,6 @@ package io.sandrift.server.hosting.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.volumes.Clones;
@@ -97,10 +96,10 @@ class HoldsTest {
   private String stateOfCopy(Volume clone) {
     catalogCache.catchUp();
     return new Clones(null, catalogCache, null, any -> {}, CLOCK)
-        .addedTo(any -> JsonNodeFactory.instance.objectNode())
-        .apply(clone)
-        .at("/copy/state")
-        .asText();
+        .copyOf(clone)
+        .orElseThrow()
+        .state()
+        .text();
   }
 
   @Test
