@@ -1,5 +1,8 @@
 package io.sandrift.deploy.help;
 
+import io.sandrift.volume.api.volumes.TrashView;
+import io.sandrift.volume.api.volumes.VolumeList;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.CommandFailure;
@@ -86,9 +89,11 @@ final class CompletionCandidates {
       return Stream.of(choices.group().split(", | or "));
     }
     return switch (kind(argument)) {
-      case "VOLUME", "VOLUME[:NAME]" -> names("/v1/volumes", "volumes", "name");
-      case "NEW SNAPSHOT" -> names("/v1/volumes", "volumes", "name").map(name -> name + ":");
-      case "DELETED" -> names("/v1/trash", "volumes", "name");
+      case "VOLUME", "VOLUME[:NAME]" -> volumes();
+      case "NEW SNAPSHOT" -> volumes().map(name -> name + ":");
+      case "DELETED" ->
+          server().get("/v1/trash", TrashView.class).value().volumes().stream()
+              .map(TrashView.Entry::name);
       case "VOLUME:NAME" -> names("/v1/snapshots", "snapshots", "name");
       case "TARGET" -> names("/v1/backups", "targets", "name");
       case "SERVER" -> names("/v1/servers", "servers", "id");
@@ -118,9 +123,18 @@ final class CompletionCandidates {
     };
   }
 
+  private Stream<String> volumes() {
+    return server().list("/v1/volumes", "volumes", VolumeList.class).value().volumes().stream()
+        .map(VolumeView::name);
+  }
+
+  private AdminClient server() {
+    return admin.connect().withTimeout(RESPONSE_TIMEOUT);
+  }
+
   private Stream<String> names(String path, String list, String field) {
-    AdminClient server = admin.connect().withTimeout(RESPONSE_TIMEOUT);
-    boolean isPaged = path.equals("/v1/volumes") || path.equals("/v1/snapshots");
+    AdminClient server = server();
+    boolean isPaged = path.equals("/v1/snapshots");
     return (isPaged ? server.list(path, list) : server.get(path))
         .path(list)
         .valueStream()

@@ -3,6 +3,7 @@ package io.sandrift.deploy.host;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
@@ -50,7 +51,8 @@ final class ClusterVolume {
    * Always false with a host's credentials, because a host learns this only from its attachment.
    */
   boolean isKnownToBeMultipath() {
-    return !isAsHost && ask(server -> server.get(path)).path("multipath").asBoolean();
+    return !isAsHost
+        && ask(server -> server.get(path, VolumeView.class)).value().properties().multipath();
   }
 
   /** Also empty if the volume is gone. */
@@ -127,7 +129,7 @@ final class ClusterVolume {
   }
 
   /** Asks the first server that can be reached. */
-  private JsonNode ask(Function<AdminClient, JsonNode> question) {
+  private <T> T ask(Function<AdminClient, T> question) {
     for (int index = 0; ; index++) {
       try {
         return question.apply(servers.get(index));

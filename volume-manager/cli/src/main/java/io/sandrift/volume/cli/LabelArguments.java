@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.text.ControlCharacters;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Reads labels and selectors from the command line, and prints labels. */
@@ -54,7 +55,14 @@ public final class LabelArguments {
     return arguments.isEmpty() ? request : request.set(Labels.FIELD, changes(arguments));
   }
 
-  /** The labels of a volume or a snapshot in an answer, as in {@code team=web,tier=gold}. */
+  /** The labels of a volume or a snapshot, as in {@code team=web,tier=gold}. */
+  public static String shown(Map<String, String> labels) {
+    return labels.entrySet().stream()
+        .map(label -> label.getKey() + "=" + label.getValue())
+        .collect(Collectors.joining(","));
+  }
+
+  /** The same for an answer that has no record. */
   public static String shown(JsonNode labelled) {
     return labelled.path(Labels.FIELD).properties().stream()
         .map(label -> label.getKey() + "=" + label.getValue().asText())

@@ -61,17 +61,22 @@ public final class ListOptions {
   }
 
   /** Says beneath a table which part of the list it shows, unless that is all. */
-  public void printPosition(JsonNode answer, String field, AdminMixin shared) {
-    int shown = answer.path(field).size();
-    int total = answer.path("total").asInt();
+  public void printPosition(
+      int shown, int total, boolean hasNext, String field, AdminMixin shared) {
     if (!shared.isTable() || !isPaged() || shown >= total) {
       return;
     }
-    String more = answer.has("next") ? "; --page " + (number() + 1) + " shows more" : "";
+    String more = hasNext ? "; --page " + (number() + 1) + " shows more" : "";
     shared.note(
         shown == 0
             ? "There is no page %d; the last is %d.".formatted(number(), (total - 1) / size() + 1)
             : "%d to %d of %d %s%s.".formatted(offset() + 1, offset() + shown, total, field, more));
+  }
+
+  /** The same for an answer that has no record. */
+  public void printPosition(JsonNode answer, String field, AdminMixin shared) {
+    printPosition(
+        answer.path(field).size(), answer.path("total").asInt(), answer.has("next"), field, shared);
   }
 
   private boolean isPaged() {

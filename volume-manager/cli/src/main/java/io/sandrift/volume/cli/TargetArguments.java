@@ -1,5 +1,6 @@
 package io.sandrift.volume.cli;
 
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -26,7 +27,8 @@ final class TargetArguments {
 
   private static void check(VolumeName name, AdminClient server) {
     String target =
-        AdminClient.ifFound(() -> server.get(ApiPaths.VOLUMES + "/" + name).path("target").asText())
+        AdminClient.ifFound(
+                () -> server.get(ApiPaths.VOLUMES + "/" + name, VolumeView.class).value().target())
             .orElse(name.targetName());
     if (!target.equals(name.targetName())) {
       throw new CommandFailure(

@@ -3,7 +3,9 @@ package io.sandrift.volume.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -97,22 +99,24 @@ public final class VolumeAddress {
     return AdminClient.ifFound(this::askState);
   }
 
+  private VolumeView askVolume() {
+    return server().get(name.path(), VolumeView.class).value();
+  }
+
   private State askState() {
-    JsonNode volume = server().get(name.path());
+    VolumeView volume = askVolume();
     return new State(
-        volume.path("id").asText().replace("-", ""),
-        volume.path("sizeBytes").asLong(),
-        volume.path("blockBytes").asInt(),
-        volume.path("sessions").asInt(),
-        volume.path("branch").asLong(),
-        volume.path("allocatedBytes").asLong() > 0 || volume.has("countedAt"));
+        volume.id().replace("-", ""),
+        volume.sizeBytes(),
+        volume.properties().blockBytes(),
+        volume.sessions(),
+        Objects.requireNonNullElse(volume.family().branch(), 0L),
+        volume.allocatedBytes() > 0 || volume.family().countedAt() != null);
   }
 
   /** The iSCSI name of its target, or of the target that it would get. */
   public String targetName() {
-    return state().isEmpty()
-        ? name().targetName()
-        : server().get(name.path()).path("target").asText();
+    return state().isEmpty() ? name().targetName() : askVolume().target();
   }
 
   /** False if the user gave the volume's URL; no server is asked then. */
@@ -180,13 +184,12 @@ public final class VolumeAddress {
     if (url != null) {
       return new Found(url, 0);
     }
-    JsonNode volume = server().get(name.path());
-    String found = volume.path("urls").path(0).asText("");
-    if (found.isEmpty()) {
+    VolumeView volume = askVolume();
+    if (volume.urls().isEmpty()) {
       throw new CommandFailure(
           ExitCode.FAILURE,
           "no server presents volume '" + name() + "' now; 'sandrift volume show' says more");
     }
-    return new Found(found, volume.path("allocatedBytes").asLong());
+    return new Found(volume.urls().get(0), volume.allocatedBytes());
   }
 }

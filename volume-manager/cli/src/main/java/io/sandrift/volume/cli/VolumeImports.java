@@ -2,7 +2,9 @@ package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.ImportView;
 import io.sandrift.volume.catalog.VolumeName;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -33,28 +35,24 @@ public final class VolumeImports {
 
   /** Whether the volume exists, and the server is new enough to mark it. */
   public boolean areMarked() {
-    return AdminClient.ifFound(() -> server.get().get(path)).isPresent();
+    return mark().isPresent();
   }
 
   /** The source of the import that hasn't ended, if there is one. */
   public Optional<String> incomplete() {
-    return AdminClient.ifFound(() -> server.get().get(path))
-        .filter(mark -> mark.path("incomplete").asBoolean())
-        .map(mark -> mark.path("source").asText());
+    return mark()
+        .filter(ImportView::incomplete)
+        .map(mark -> Objects.requireNonNullElse(mark.source(), ""));
   }
 
   /** Whether the volume has the mark because it follows another's backups. */
   public boolean isStandby() {
-    return AdminClient.ifFound(() -> server.get().get(path))
-        .filter(mark -> mark.path("id").asText().equals("standby"))
-        .isPresent();
+    return mark().filter(mark -> "standby".equals(mark.id())).isPresent();
   }
 
   /** Whether the volume has the mark because its mirror isn't active at this site. */
   public boolean isMirrorStandby() {
-    return AdminClient.ifFound(() -> server.get().get(path))
-        .filter(mark -> mark.path("id").asText().equals(MIRROR_MARK))
-        .isPresent();
+    return mark().filter(mark -> MIRROR_MARK.equals(mark.id())).isPresent();
   }
 
   /**
@@ -72,8 +70,8 @@ public final class VolumeImports {
     if (isDamaged) {
       request.put("damaged", true);
     }
-    return AdminClient.ifFound(() -> server.get().put(path, request))
-        .map(mark -> mark.path("id").asText());
+    return AdminClient.ifFound(() -> server.get().put(path, request, ImportView.class).value())
+        .map(ImportView::id);
   }
 
   /** Lets another initiator log in under the existing mark. */
@@ -96,5 +94,9 @@ public final class VolumeImports {
   /** Removes whatever mark there is. */
   public void abandon() {
     server.get().delete(path);
+  }
+
+  private Optional<ImportView> mark() {
+    return AdminClient.ifFound(() -> server.get().get(path, ImportView.class).value());
   }
 }

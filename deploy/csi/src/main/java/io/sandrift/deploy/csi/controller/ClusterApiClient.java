@@ -93,6 +93,10 @@ public final class ClusterApiClient {
     return ask(server -> server.get(path));
   }
 
+  public <T extends Record> T get(String path, Class<T> type) {
+    return ask(server -> server.get(path, type)).value();
+  }
+
   JsonNode list(String path, String field) {
     return ask(server -> server.list(path, field)).path(field);
   }
@@ -101,21 +105,29 @@ public final class ClusterApiClient {
     return ask(server -> server.post(path, body));
   }
 
+  <T extends Record> T post(String path, JsonNode body, Class<T> type) {
+    return ask(server -> server.post(path, body, type)).value();
+  }
+
   JsonNode put(String path, JsonNode body) {
     return ask(server -> server.put(path, body));
+  }
+
+  <T extends Record> T put(String path, JsonNode body, Class<T> type) {
+    return ask(server -> server.put(path, body, type)).value();
   }
 
   JsonNode delete(String path) {
     return ask(server -> server.delete(path));
   }
 
-  private JsonNode ask(Function<AdminClient, JsonNode> request) {
+  private <T> T ask(Function<AdminClient, T> request) {
     int first = preferred;
     List<String> failures = new ArrayList<>();
     for (int tried = 0; tried < servers.size(); tried++) {
       int index = (first + tried) % servers.size();
       try {
-        JsonNode answer = request.apply(verified(servers.get(index)));
+        T answer = request.apply(verified(servers.get(index)));
         preferred = index;
         return answer;
       } catch (CommandFailure failure) {

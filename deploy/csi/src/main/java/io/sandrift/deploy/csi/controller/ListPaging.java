@@ -1,10 +1,10 @@
 package io.sandrift.deploy.csi.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.volume.cli.AdminClient;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a paged list from Sandrift's admin API on behalf of a CSI list call. It translates CSI's
@@ -21,15 +21,11 @@ final class ListPaging {
    * Reads one page of a list, or the whole list if the caller sets no limit.
    *
    * @param path has a query
+   * @param readPage fetches the page at a path, and returns its {@code next}
    * @return the token of the next page; empty after the last
    */
   static String read(
-      ClusterApiClient cluster,
-      String path,
-      String field,
-      int limit,
-      String token,
-      Consumer<JsonNode> each) {
+      String path, int limit, String token, Function<String, @Nullable String> readPage) {
     if (limit < 0) {
       throw CsiException.invalid("max_entries can't be negative");
     }
@@ -40,14 +36,13 @@ final class ListPaging {
     }
     String after = token.isEmpty() ? "" : token.substring(TOKEN_PREFIX.length());
     do {
-      JsonNode page =
-          cluster.get(
+      String next =
+          readPage.apply(
               path
                   + "&limit="
                   + (limit == 0 ? MAX_PAGE_ENTRIES : Math.min(limit, MAX_PAGE_ENTRIES))
                   + AdminClient.parameter("after", after));
-      page.path(field).forEach(each);
-      after = page.path("next").asText("");
+      after = next == null ? "" : next;
     } while (limit == 0 && !after.isEmpty());
     return after.isEmpty() ? "" : TOKEN_PREFIX + after;
   }

@@ -60,16 +60,18 @@ final class SnapshotCalls {
       // The API's filter would leave out the snapshots of an earlier volume of that name.
       list.setNextToken(
           ListPaging.read(
-              cluster,
               ALL,
-              "snapshots",
               request.getMaxEntries(),
               request.getStartingToken(),
-              each -> {
-                Csi.Snapshot found = snapshot(each);
-                if (volume.isEmpty() || volume.equals(found.getSourceVolumeId())) {
-                  list.addEntries(entry(found));
+              path -> {
+                JsonNode page = cluster.get(path);
+                for (JsonNode each : page.path("snapshots")) {
+                  Csi.Snapshot found = snapshot(each);
+                  if (volume.isEmpty() || volume.equals(found.getSourceVolumeId())) {
+                    list.addEntries(entry(found));
+                  }
                 }
+                return page.path("next").textValue();
               }));
     }
     return list.build();

@@ -9,11 +9,18 @@ import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.volumes.PropertiesView;
+import io.sandrift.volume.api.volumes.RelativesView;
+import io.sandrift.volume.api.volumes.VolumeDefaultsView;
+import io.sandrift.volume.api.volumes.VolumeList;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,37 +65,38 @@ final class VolumeCalls {
         source.hasSnapshot()
             ? source.getSnapshot().getSnapshotId()
             : source.getVolume().getVolumeId();
-    JsonNode existing =
-        ClusterApiClient.ifFound(() -> cluster.get(ClusterApiClient.volume(id))).orElse(null);
+    VolumeView existing = ClusterApiClient.ifFound(() -> find(id)).orElse(null);
     if (existing == null) {
       if (!body.has(CacheMode.FIELD)) {
         // Write-back caching is safe, because Linux hosts send flushes.
         body.put(CacheMode.FIELD, CacheMode.WRITE_BACK.word());
       }
       long least = isXfs ? VolumeSizing.MIN_XFS_BYTES : 0;
-      if (request.hasVolumeContentSource()) {
-        JsonNode origin =
-            source.hasSnapshot()
-                ? snapshots.find(from)
-                : cluster.get(ClusterApiClient.volume(from));
+      if (source.hasSnapshot()) {
+        JsonNode origin = snapshots.find(from);
         body.set("from", origin.path("name"));
-        least = size(origin);
+        least = origin.path("sizeBytes").asLong();
+      } else if (request.hasVolumeContentSource()) {
+        VolumeView origin = find(from);
+        body.put("from", origin.name());
+        least = origin.sizeBytes();
       } else {
         requireFreeSpace();
       }
       body.put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), least));
-    } else if (VolumeSizing.fits(request.getCapacityRange(), size(existing))
-        && CsiNames.beforeDeletion(existing.path("from").asText())
+    } else if (VolumeSizing.fits(request.getCapacityRange(), existing.sizeBytes())
+        && CsiNames.beforeDeletion(Objects.requireNonNullElse(existing.from(), ""))
             .equals(CsiNames.beforeDeletion(from))) {
       // The server compares the other properties.
-      body.put("sizeBytes", size(existing));
+      body.put("sizeBytes", existing.sizeBytes());
       if (!from.isEmpty()) {
-        body.set("from", existing.path("from"));
+        body.put("from", existing.from());
       }
     } else {
       throw CsiException.exists("volume '" + id + "' exists with another size or source");
     }
-    Csi.Volume.Builder volume = volume(logWarnings(cluster.post("/v1/volumes", body)));
+    Csi.Volume.Builder volume =
+        volume(logWarnings(cluster.post("/v1/volumes", body, VolumeView.class)));
     return Csi.CreateVolumeResponse.newBuilder()
         .setVolume(from.isEmpty() ? volume : volume.setContentSource(source))
         .build();
@@ -114,58 +122,56 @@ final class VolumeCalls {
     if (!request.hasCapacityRange()) {
       throw CsiException.invalid("the request has no capacity range");
     }
-    JsonNode volume = cluster.get(path);
-    if (size(volume) < request.getCapacityRange().getRequiredBytes()) {
+    VolumeView volume = cluster.get(path, VolumeView.class);
+    if (volume.sizeBytes() < request.getCapacityRange().getRequiredBytes()) {
       volume =
           cluster.put(
               path + "/size",
               Json.MAPPER
                   .createObjectNode()
-                  .put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), 0)));
+                  .put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), 0)),
+              VolumeView.class);
       logWarnings(volume);
     }
     return Csi.ExpandVolumeResponse.newBuilder()
-        .setCapacityBytes(size(volume))
+        .setCapacityBytes(volume.sizeBytes())
         .setNodeExpansionRequired(true)
         .build();
   }
 
   /** CSI has no field for a warning, such as that of partitions that outgrow the disks. */
-  private static JsonNode logWarnings(JsonNode volume) {
-    for (JsonNode warning : volume.path("warnings")) {
-      LOG.warn("volume '{}': {}", volume.path("name").asText(), warning.asText());
+  private static VolumeView logWarnings(VolumeView volume) {
+    for (String warning : volume.warnings()) {
+      LOG.warn("volume '{}': {}", volume.name(), warning);
     }
     return volume;
   }
 
   Csi.Empty modify(Csi.ModifyVolumeRequest request) {
     String path = ClusterApiClient.volume(request.getVolumeId());
-    JsonNode volume = cluster.get(path);
+    VolumeView volume = cluster.get(path, VolumeView.class);
     ObjectNode changes =
         ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE);
-    ObjectNode after = volume.<ObjectNode>deepCopy().setAll(changes);
+    PropertiesView before = volume.properties();
+    RelativesView relatives = volume.family().relatives();
     ReplicaChange change =
         new ReplicaChange(
-            volume.path("replicas").asInt(),
-            volume.path("minInSync").asInt(),
-            after.path("replicas").asInt(),
-            after.path("minInSync").asInt());
-    boolean movesRelatives =
-        !volume.path("relatives").isEmpty()
-            && !after
-                .path("diskClass")
-                .asText()
-                .equalsIgnoreCase(volume.path("diskClass").asText());
+            before.replicas(),
+            before.minInSync(),
+            changes.path("replicas").asInt(before.replicas()),
+            changes.path("minInSync").asInt(before.minInSync()));
+    String diskClass = Objects.requireNonNullElse(before.diskClass(), "");
+    boolean changesDisks = !changes.path("diskClass").asText(diskClass).equalsIgnoreCase(diskClass);
     // A claim may change only its own volume, not the clones that share its replicas. Only the
     // server knows which volume is the oldest.
-    if (movesRelatives
-        || change.judge(volume.path("relatives")::isEmpty, () -> true)
-            != ReplicaChange.Verdict.ALLOWED) {
+    if (relatives != null
+        && (changesDisks
+            || change.judge(() -> false, () -> true) != ReplicaChange.Verdict.ALLOWED)) {
       throw CsiException.invalid(
           "volume '"
               + request.getVolumeId()
               + "' shares its copies with "
-              + volume.path("relatives")
+              + AnswerJson.write(relatives)
               + "; change them all with 'sandrift volume set'");
     }
     if (!changes.isEmpty()) {
@@ -177,7 +183,7 @@ final class VolumeCalls {
   Csi.ValidateResponse validate(Csi.ValidateRequest request) {
     CsiException.require(request.getVolumeId(), "volume id");
     requireSome(request.getVolumeCapabilitiesList());
-    cluster.get(ClusterApiClient.volume(request.getVolumeId()));
+    find(request.getVolumeId());
     try {
       uses(request.getVolumeCapabilitiesList());
     } catch (CsiException unsupported) {
@@ -191,28 +197,30 @@ final class VolumeCalls {
   }
 
   Csi.VolumeEntry get(Csi.VolumeRequest request) {
-    return entry(cluster.get(ClusterApiClient.volume(request.getVolumeId())));
+    return entry(find(request.getVolumeId()));
   }
 
   Csi.ListVolumesResponse list(Csi.ListVolumesRequest request) {
     Csi.ListVolumesResponse.Builder list = Csi.ListVolumesResponse.newBuilder();
     String next =
         ListPaging.read(
-            cluster,
             "/v1/volumes?sort=name",
-            "volumes",
             request.getMaxEntries(),
             request.getStartingToken(),
-            volume -> list.addEntries(entry(volume)));
+            path -> {
+              VolumeList page = cluster.get(path, VolumeList.class);
+              page.volumes().forEach(volume -> list.addEntries(entry(volume)));
+              return page.next();
+            });
     return list.setNextToken(next).build();
   }
 
   Csi.GetCapacityResponse capacity(Csi.GetCapacityRequest request) {
     JsonNode asked = ClassParameters.properties(request.getParametersMap(), VolumeProperties.ALL);
     int replicas =
-        (asked.has("replicas") ? asked : cluster.get("/v1/volume-defaults"))
-            .path("replicas")
-            .asInt();
+        asked.has("replicas")
+            ? asked.path("replicas").asInt()
+            : cluster.get("/v1/volume-defaults", VolumeDefaultsView.class).replicas();
     String diskClass = asked.path("diskClass").asText().toLowerCase(Locale.ROOT);
     JsonNode space = diskClass.isEmpty() ? cluster.get("/v1/quota") : freeSpaceByClass();
     long all = space.path("freeBytes").asLong();
@@ -252,13 +260,13 @@ final class VolumeCalls {
     }
   }
 
-  private Csi.VolumeEntry entry(JsonNode volume) {
+  private Csi.VolumeEntry entry(VolumeView volume) {
     return Csi.VolumeEntry.newBuilder()
         .setVolume(volume(volume))
         .setStatus(
             Csi.VolumeStatus.newBuilder()
                 .addAllPublishedNodeIds(
-                    attachments.hostsOf(volume.path("name").asText()).stream()
+                    attachments.hostsOf(volume.name()).stream()
                         .map(IdentityService::nodeId)
                         .toList()))
         .build();
@@ -275,13 +283,11 @@ final class VolumeCalls {
     }
   }
 
-  private static Csi.Volume.Builder volume(JsonNode volume) {
-    return Csi.Volume.newBuilder()
-        .setVolumeId(volume.path("name").asText())
-        .setCapacityBytes(size(volume));
+  private static Csi.Volume.Builder volume(VolumeView volume) {
+    return Csi.Volume.newBuilder().setVolumeId(volume.name()).setCapacityBytes(volume.sizeBytes());
   }
 
-  private static long size(JsonNode volume) {
-    return volume.path("sizeBytes").asLong();
+  private VolumeView find(String id) {
+    return cluster.get(ClusterApiClient.volume(id), VolumeView.class);
   }
 }

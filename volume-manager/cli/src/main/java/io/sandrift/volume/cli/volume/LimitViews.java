@@ -1,13 +1,19 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.ClassLimitsView;
+import io.sandrift.volume.api.volumes.LimitsView;
+import io.sandrift.volume.api.volumes.PropertiesView;
+import io.sandrift.volume.api.volumes.TrafficView;
+import io.sandrift.volume.api.volumes.VolumeLimitsView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 import io.sandrift.volume.cli.TextTable;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -18,71 +24,73 @@ final class LimitViews {
 
   private LimitViews() {}
 
-  static TextTable ofVolume(JsonNode volume) {
-    return addRows(
-        TextTable.ofPairs().row("Volume", volume.path("volume").asText()),
-        volume,
-        volume.path("own"),
-        property -> true);
-  }
-
-  /** Adds a volume's use and the limits that are set, if the server reports them. */
-  static void addTo(TextTable pairs, JsonNode volume) {
-    if (volume.has("limits")) {
-      addRows(pairs, volume, volume, property -> isSet(property, volume.path("limits")));
-    }
-  }
-
-  private static TextTable addRows(
-      TextTable pairs, JsonNode volume, JsonNode own, Predicate<VolumeProperty> isShown) {
-    JsonNode limits = volume.path("limits");
-    for (VolumeProperty property : VolumeProperties.LIMITS.stream().filter(isShown).toList()) {
-      boolean isInherited = isSet(property, limits) && !isSet(property, own);
+  static TextTable ofVolume(VolumeLimitsView volume) {
+    TextTable pairs = TextTable.ofPairs().row("Volume", volume.volume());
+    for (VolumeProperty property : VolumeProperties.LIMITS) {
       pairs.row(
           property.title(),
-          shown(property, limits)
-              + (isInherited ? " (from class " + volume.path("serviceClass").asText() + ")" : ""));
+          inForce(property, volume.limits(), volume.own(), volume.serviceClass()));
     }
-    if (volume.has("temporary")) {
+    VolumeLimitsView.Temporary temporary = volume.temporary();
+    if (temporary != null) {
       pairs.row(
           "Temporary limit",
           "%d IOPS, so that %s gets its minimum"
               .formatted(
-                  volume.at("/temporary/maxIops").asInt(),
-                  volume.at("/temporary/protects").asText("another volume")));
+                  temporary.maxIops(),
+                  Objects.requireNonNullElse(temporary.protects(), "another volume")));
     }
-    JsonNode waiting = volume.at("/use/limitedShare");
-    return pairs.row(
-        "I/O now",
-        use(volume.path("use"))
-            + (waiting.asDouble() > 0
-                ? ", " + percent(waiting) + " of it waiting for the limit"
-                : ""));
+    return addUse(pairs, volume.use());
   }
 
-  static TextTable ofClasses(Iterable<JsonNode> classes) {
+  /** Adds a volume's use and the limits that are set, if the server reports them. */
+  static void addTo(TextTable pairs, VolumeView volume) {
+    LimitsView limits = volume.features().limits();
+    if (limits == null) {
+      return;
+    }
+    PropertiesView own = volume.properties();
+    for (VolumeProperty property : VolumeProperties.LIMITS) {
+      if (isSet(property, limits)) {
+        pairs.row(property.title(), inForce(property, limits, own.ownLimits(), own.serviceClass()));
+      }
+    }
+    addUse(pairs, Objects.requireNonNullElse(volume.features().use(), TrafficView.NONE));
+  }
+
+  private static String inForce(
+      VolumeProperty property, LimitsView limits, LimitsView own, String serviceClass) {
+    boolean isInherited = isSet(property, limits) && !isSet(property, own);
+    return limits.shown(property) + (isInherited ? " (from class " + serviceClass + ")" : "");
+  }
+
+  private static TextTable addUse(TextTable pairs, TrafficView use) {
+    double waiting = use.limitedShare();
+    return pairs.row(
+        "I/O now",
+        use(use) + (waiting > 0 ? ", " + percent(waiting) + " of it waiting for the limit" : ""));
+  }
+
+  static TextTable ofClasses(List<ClassLimitsView> classes) {
     TextTable table =
         TextTable.headed(cells("CLASS", property -> property.title().toUpperCase(Locale.ROOT)));
-    for (JsonNode each : classes) {
-      table.row(
-          cells(
-              each.path("serviceClass").asText(),
-              property -> shown(property, each.path("limits"))));
+    for (ClassLimitsView each : classes) {
+      table.row(cells(each.serviceClass(), each.limits()::shown));
     }
     return table;
   }
 
-  static String use(JsonNode use) {
+  static String use(TrafficView use) {
     return String.format(
         Locale.ROOT,
         "%d IOPS, %s/s, latency %.2f ms",
-        use.path("iops").asLong(),
-        new ByteSize(use.path("bytesPerSecond").asLong()),
-        use.path("latencyMicros").asDouble() / 1000);
+        use.iops(),
+        new ByteSize(use.bytesPerSecond()),
+        use.latencyMicros() / 1000.0);
   }
 
-  static String percent(JsonNode share) {
-    return Math.round(100 * share.asDouble()) + " %";
+  static String percent(double share) {
+    return Math.round(100 * share) + " %";
   }
 
   private static String[] cells(String first, Function<VolumeProperty, String> cell) {
@@ -90,11 +98,7 @@ final class LimitViews {
         .toArray(String[]::new);
   }
 
-  private static boolean isSet(VolumeProperty property, JsonNode limits) {
-    return !shown(property, limits).equals(property.byDefault());
-  }
-
-  private static String shown(VolumeProperty property, JsonNode limits) {
-    return property.format(limits.path(property.field()));
+  private static boolean isSet(VolumeProperty property, LimitsView limits) {
+    return !limits.shown(property).equals(property.byDefault());
   }
 }

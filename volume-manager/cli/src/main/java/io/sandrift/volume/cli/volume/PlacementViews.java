@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.VolumeView;
+import io.sandrift.volume.api.volumes.VolumeView.Place;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.cli.TextTable;
@@ -8,7 +9,9 @@ import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * Adds the rows to a volume's table that show on which servers, disks and disk classes its replicas
@@ -17,55 +20,57 @@ import java.util.TreeMap;
 final class PlacementViews {
   private PlacementViews() {}
 
-  static void addTo(TextTable pairs, JsonNode volume) {
-    List<JsonNode> all = new ArrayList<>();
-    volume.path("places").forEach(all::add);
-    Map<String, List<JsonNode>> byClass = new TreeMap<>(DiskClass.FASTEST_FIRST);
-    for (JsonNode place : all) {
+  static void addTo(TextTable pairs, VolumeView volume) {
+    List<Place> all = volume.places();
+    Map<String, List<Place>> byClass = new TreeMap<>(DiskClass.FASTEST_FIRST);
+    for (Place place : all) {
       byClass
-          .computeIfAbsent(place.path("diskClass").asText(), any -> new ArrayList<>())
+          .computeIfAbsent(
+              Objects.requireNonNullElse(place.diskClass(), ""), any -> new ArrayList<>())
           .add(place);
     }
-    long copies = sum(all, "copies");
+    long copies = sum(all, Place::copies);
     byClass.forEach(
         (name, its) -> {
-          String share = "%d of %d partition copies".formatted(sum(its, "copies"), copies);
+          String share = "%d of %d partition copies".formatted(sum(its, Place::copies), copies);
           if (name.isEmpty()) {
             pairs.row("On unknown disks", share + ", at " + names(its));
           } else {
             pairs.row(
                 "On " + name,
-                "%s, %s, at %s".formatted(share, new ByteSize(sum(its, "usedBytes")), names(its)));
+                "%s, %s, at %s"
+                    .formatted(
+                        share,
+                        new ByteSize(
+                            sum(its, place -> Objects.requireNonNullElse(place.usedBytes(), 0L))),
+                        names(its)));
           }
         });
-    List<JsonNode> strays =
-        all.stream().filter(its -> its.path("outsideClass").asBoolean()).toList();
+    List<Place> strays =
+        all.stream().filter(its -> Boolean.TRUE.equals(its.outsideClass())).toList();
     if (!strays.isEmpty()) {
       pairs.row(
           "Outside its class",
           "%d of %d partition copies; in the mode 'full', the planner moves them once %s has free space"
-              .formatted(sum(strays, "copies"), copies, volume.path("diskClass").asText()));
+              .formatted(sum(strays, Place::copies), copies, volume.properties().diskClass()));
     }
-    List<JsonNode> aside = all.stream().filter(its -> its.path("aside").asLong() > 0).toList();
+    List<Place> aside = all.stream().filter(its -> its.aside() > 0).toList();
     if (!aside.isEmpty()) {
       pairs.row(
           "Set aside",
           "%d of %d partition copies, at %s; 'sandrift balance status' says why"
-              .formatted(sum(aside, "aside"), copies, names(aside)));
+              .formatted(sum(aside, Place::aside), copies, names(aside)));
     }
   }
 
-  private static long sum(List<JsonNode> places, String field) {
-    return places.stream().mapToLong(place -> place.path(field).asLong()).sum();
+  private static long sum(List<Place> places, ToLongFunction<Place> field) {
+    return places.stream().mapToLong(field).sum();
   }
 
-  private static String names(List<JsonNode> places) {
+  private static String names(List<Place> places) {
     return Words.listed(
         places.stream()
-            .map(
-                place ->
-                    place.path("server").asText()
-                        + (place.has("disk") ? ":" + place.path("disk").asText() : ""))
+            .map(place -> place.server() + (place.disk() == null ? "" : ":" + place.disk()))
             .toList());
   }
 }

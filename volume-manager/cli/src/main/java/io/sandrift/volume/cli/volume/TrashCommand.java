@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.ExitCode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,7 +20,7 @@ public final class TrashCommand {
   static final String PATH = "/v1/trash";
 
   /** A time of an entry in the trash, to the second. */
-  static String time(JsonNode entry, String field) {
-    return Instant.parse(entry.path(field).asText()).truncatedTo(ChronoUnit.SECONDS).toString();
+  static String time(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

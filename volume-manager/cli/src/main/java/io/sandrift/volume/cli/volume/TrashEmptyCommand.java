@@ -1,9 +1,11 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.PurgeView;
+import io.sandrift.volume.api.volumes.TrashView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameConverter;
@@ -46,19 +48,18 @@ final class TrashEmptyCommand implements Runnable {
   public void run() {
     AdminClient server = shared.connect();
     consent.require(() -> "Delete " + what(server) + " in the trash for good?");
-    JsonNode answer = server.delete(TrashCommand.PATH + (volume == null ? "" : "/" + volume));
+    Answer<PurgeView> answer =
+        server.delete(TrashCommand.PATH + (volume == null ? "" : "/" + volume), PurgeView.class);
     shared.print(
         answer,
-        () ->
-            TextTable.headed(
-                "Deleted for good: "
-                    + Words.counted(answer.path("purged").asInt(), "volume")
-                    + "."));
+        done ->
+            TextTable.headed("Deleted for good: " + Words.counted(done.purged(), "volume") + "."));
   }
 
   private String what(AdminClient server) {
     return volume == null
-        ? Words.counted(server.get(TrashCommand.PATH).path("volumes").size(), "volume")
+        ? Words.counted(
+            server.get(TrashCommand.PATH, TrashView.class).value().volumes().size(), "volume")
         : "'" + volume + "'";
   }
 }

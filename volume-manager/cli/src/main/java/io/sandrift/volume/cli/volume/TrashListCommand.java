@@ -3,8 +3,9 @@ package io.sandrift.volume.cli.volume;
 import static io.sandrift.volume.cli.Cells.size;
 import static io.sandrift.volume.cli.Cells.sizeIfKnown;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.TrashView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,32 +28,31 @@ final class TrashListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode trash = shared.connect().get(TrashCommand.PATH);
-    if (shared.isTable() && trash.path("volumes").isEmpty()) {
+    Answer<TrashView> answer = shared.connect().get(TrashCommand.PATH, TrashView.class);
+    TrashView trash = answer.value();
+    if (shared.isTable() && trash.volumes().isEmpty()) {
       shared.note("The trash is empty." + whyOff(trash));
     } else {
-      shared.print(trash, () -> table(trash.path("volumes")));
+      shared.print(answer, TrashListCommand::table);
     }
   }
 
-  private static String whyOff(JsonNode trash) {
-    return trash.path("retentionSeconds").asLong() == 0
-        ? " Deletions are final, since volume.trash is 0s."
-        : "";
+  private static String whyOff(TrashView trash) {
+    return trash.retentionSeconds() == 0 ? " Deletions are final, since volume.trash is 0s." : "";
   }
 
-  private static TextTable table(JsonNode volumes) {
+  private static TextTable table(TrashView trash) {
     TextTable table =
         TextTable.headed("NAME", "SIZE", "USED", "SNAPSHOTS", "DELETED", "KEPT UNTIL", "ID");
-    for (JsonNode volume : volumes) {
+    for (TrashView.Entry volume : trash.volumes()) {
       table.row(
-          volume.path("name").asText(),
-          size(volume, "sizeBytes"),
-          sizeIfKnown(volume, "allocatedBytes"),
-          volume.path("snapshots").asText(),
-          TrashCommand.time(volume, "deleted"),
-          TrashCommand.time(volume, "until"),
-          volume.path("id").asText());
+          volume.name(),
+          size(volume.sizeBytes()),
+          sizeIfKnown(volume.allocatedBytes()),
+          Integer.toString(volume.snapshots()),
+          TrashCommand.time(volume.deleted()),
+          TrashCommand.time(volume.until()),
+          volume.id());
     }
     return table;
   }

@@ -1,13 +1,16 @@
 package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.operations.OperationState;
+import io.sandrift.volume.api.operations.OperationView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -19,6 +22,7 @@ import io.sandrift.volume.cli.snapshot.SnapshotCommand;
 import io.sandrift.volume.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -99,15 +103,14 @@ final class VolumeCreateCommand implements Runnable {
   @Override
   public void run() {
     AdminClient server = shared.connect();
-    JsonNode begun = server.post(ApiPaths.VOLUMES, request(server));
-    JsonNode created = awaitCopy(server, begun);
+    Answer<VolumeView> begun = server.post(ApiPaths.VOLUMES, request(server), VolumeView.class);
     shared.print(
-        created,
-        () ->
+        awaitCopy(server, begun),
+        created ->
             shared.isWide()
                 ? VolumeViews.one(created)
                 : VolumeViews.created(created, access(server)));
-    Warnings.print(begun, shared.format(), shared.err());
+    Warnings.print(begun.value().warnings(), shared.format(), shared.err());
     if (shared.isTable()) {
       shared.note(
           "Next: 'sandrift attachment token %s' lets a Linux host mount it.".formatted(name));
@@ -115,21 +118,31 @@ final class VolumeCreateCommand implements Runnable {
   }
 
   /** The volume exists by now, so the command must not fail if its access list can't be read. */
-  private JsonNode access(AdminClient server) {
+  private Optional<String> access(AdminClient server) {
     try {
-      return server.get(ApiPaths.VOLUMES + "/" + name + "/access");
+      return Optional.of(whoMayLogIn(server.get(ApiPaths.VOLUMES + "/" + name + "/access")));
     } catch (CommandFailure unreadable) {
-      return MissingNode.getInstance();
+      return Optional.empty();
     }
   }
 
+  private static String whoMayLogIn(JsonNode access) {
+    if (access.path("open").asBoolean()) {
+      return "open to all hosts";
+    }
+    return access.path("rules").isEmpty() && access.path("attachedHosts").isEmpty()
+        ? "closed: no host may log in yet"
+        : "only allowed or attached hosts may log in";
+  }
+
   /** Watches the volume and not its operation, which a platform's token may not see. */
-  private JsonNode awaitCopy(AdminClient server, JsonNode begun) {
-    JsonNode volume = begun;
+  private Answer<VolumeView> awaitCopy(AdminClient server, Answer<VolumeView> begun) {
+    Answer<VolumeView> volume = begun;
     String told = "";
-    while (volume.has("copy")) {
-      String detail = ControlCharacters.escapeLine(volume.at("/copy/detail").asText());
-      if (volume.at("/copy/state").asText().equals("failed")) {
+    OperationView copy = volume.value().features().copy();
+    while (copy != null) {
+      String detail = ControlCharacters.escapeLine(copy.detail());
+      if (copy.state().is(OperationState.FAILED)) {
         throw new CommandFailure(ExitCode.FAILURE, detail);
       }
       if (!detail.equals(told) && shared.isTable()) {
@@ -137,7 +150,8 @@ final class VolumeCreateCommand implements Runnable {
         told = detail;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
-      volume = server.get(ApiPaths.VOLUMES + "/" + name);
+      volume = server.get(ApiPaths.VOLUMES + "/" + name, VolumeView.class);
+      copy = volume.value().features().copy();
     }
     return volume;
   }
@@ -170,12 +184,18 @@ final class VolumeCreateCommand implements Runnable {
     if (from == null) {
       return VolumeProperties.DEFAULTS.blockBytes();
     }
-    String origin =
-        from.contains(":")
-            ? SnapshotCommand.SNAPSHOTS + "/" + from + "?sizes=false"
-            : ApiPaths.VOLUMES + "/" + from;
+
     try {
-      return server.get(origin).path("blockBytes").asInt();
+      return from.contains(":")
+          ? server
+              .get(SnapshotCommand.SNAPSHOTS + "/" + from + "?sizes=false")
+              .path("blockBytes")
+              .asInt()
+          : server
+              .get(ApiPaths.VOLUMES + "/" + from, VolumeView.class)
+              .value()
+              .properties()
+              .blockBytes();
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.NOT_FOUND) {
         throw e;

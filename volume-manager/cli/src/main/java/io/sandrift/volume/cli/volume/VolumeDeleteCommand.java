@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.TrashView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
@@ -9,7 +10,6 @@ import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.VolumeMirror;
 import io.sandrift.volume.text.Words;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,15 +72,14 @@ final class VolumeDeleteCommand implements Runnable {
   public void run() {
     AdminClient server = admin.connect();
     String path = name.path();
-    JsonNode volume = server.get(path);
-    JsonNode mirror = volume.path(VolumeMirror.FIELD);
-    if (mirror.path("role").asText().equals(MirrorRole.ACTIVE.toString())
-        && !mirror.path("departed").asBoolean()) {
+    VolumeView volume = server.get(path, VolumeView.class).value();
+    VolumeView.Membership mirror = volume.features().mirror();
+    if (mirror != null && mirror.role().is(MirrorRole.ACTIVE) && !mirror.departed()) {
       spec.commandLine()
           .getErr()
           .printf(
               "Warning: volume '%s' belongs to mirror '%s'. Its standby at %s will leave the mirror too, and go to the trash there later.%n",
-              name, mirror.path("name").asText(), mirror.path("pair").asText());
+              name, mirror.name(), mirror.pair());
     }
     consent.require(() -> question(volume));
 
@@ -99,30 +98,31 @@ final class VolumeDeleteCommand implements Runnable {
   }
 
   private void printTrashNote(AdminClient server) {
-    JsonNode trash;
+    TrashView trash;
     try {
-      trash = server.get(TrashCommand.PATH + "?volume=" + name);
+      trash = server.get(TrashCommand.PATH + "?volume=" + name, TrashView.class).value();
     } catch (CommandFailure e) {
       // A platform's token may not see the trash.
       return;
     }
-    JsonNode newest = trash.path("volumes").path(0);
-    if (trash.path("retentionSeconds").asLong() > 0
-        && newest.path("name").asText().equals(String.valueOf(name))) {
+    TrashView.Entry newest = trash.volumes().isEmpty() ? null : trash.volumes().get(0);
+    if (trash.retentionSeconds() > 0
+        && newest != null
+        && newest.name().equals(String.valueOf(name))) {
       spec.commandLine()
           .getErr()
           .printf(
               "'sandrift volume restore %s' brings it back until %s, unless its space is needed.%n",
-              name, TrashCommand.time(newest, "until"));
+              name, TrashCommand.time(newest.until()));
     }
   }
 
-  private String question(JsonNode volume) {
-    int snapshots = volume.path("snapshots").asInt();
+  private String question(VolumeView volume) {
+    int snapshots = volume.family().snapshots();
     return "Delete volume '%s' (%s, used %s) and all its data%s?"
         .formatted(
             name,
-            new ByteSize(volume.path("sizeBytes").asLong()),
+            new ByteSize(volume.sizeBytes()),
             VolumeViews.used(volume, "space counted with "),
             snapshots == 0 || keepSnapshots
                 ? ""

@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.VolumeView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -39,7 +40,8 @@ final class VolumeLabelCommand implements Runnable {
   @Override
   public void run() {
     ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
-    JsonNode volume = shared.connect().put(name.path() + "/labels", request);
-    shared.print(volume, () -> VolumeViews.one(volume));
+    Answer<VolumeView> volume =
+        shared.connect().put(name.path() + "/labels", request, VolumeView.class);
+    shared.print(volume, VolumeViews::one);
   }
 }

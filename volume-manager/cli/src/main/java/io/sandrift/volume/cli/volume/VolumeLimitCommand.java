@@ -1,11 +1,13 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.Burst;
+import io.sandrift.volume.api.volumes.ClassLimitsList;
+import io.sandrift.volume.api.volumes.ClassLimitsView;
+import io.sandrift.volume.api.volumes.VolumeLimitsView;
 import io.sandrift.volume.catalog.Limits;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.NameConverter;
@@ -69,29 +71,32 @@ final class VolumeLimitCommand implements Runnable {
       changes = Limits.NONE.json().setAll(changes);
     }
     if (name != null && serviceClass == null) {
-      JsonNode volume = send(ApiPaths.VOLUMES + "/" + name + "/limits", changes);
-      shared.print(volume, () -> LimitViews.ofVolume(volume));
-      Limits limits = Limits.read(volume.path("limits"));
-      if (!limits.hasMaximum() && !limits.burst().equals(Burst.NONE)) {
+      Answer<VolumeLimitsView> volume =
+          send(ApiPaths.VOLUMES + "/" + name + "/limits", changes, VolumeLimitsView.class);
+      shared.print(volume, LimitViews::ofVolume);
+      if (volume.value().limits().hasUselessBurst()) {
         shared
             .err()
             .println("sandrift: a burst has no effect without --max-iops or --max-bandwidth");
       }
-      MissingServersWarning.print(volume, shared.err());
+      MissingServersWarning.print(volume.value().missing(), shared.err());
     } else if (name == null && serviceClass != null) {
-      JsonNode one = send(CLASSES + "/" + checked(serviceClass), changes);
-      shared.print(one, () -> LimitViews.ofClasses(List.of(one)));
-      UnusedClassWarning.print(one.path("serviceClass").asText(), shared.connect(), shared.err());
+      Answer<ClassLimitsView> one =
+          send(CLASSES + "/" + checked(serviceClass), changes, ClassLimitsView.class);
+      shared.print(one, limits -> LimitViews.ofClasses(List.of(limits)));
+      UnusedClassWarning.print(one.value().serviceClass(), shared.connect(), shared.err());
     } else if (name == null && changes.isEmpty()) {
-      JsonNode all = shared.connect().get(CLASSES);
-      shared.print(all, () -> LimitViews.ofClasses(all.path("classes")));
+      Answer<ClassLimitsList> all = shared.connect().get(CLASSES, ClassLimitsList.class);
+      shared.print(all, list -> LimitViews.ofClasses(list.classes()));
     } else {
       throw shared.misuse("name either a volume, or a service class with --service-class");
     }
   }
 
-  private JsonNode send(String path, ObjectNode changes) {
-    return changes.isEmpty() ? shared.connect().get(path) : shared.connect().put(path, changes);
+  private <T extends Record> Answer<T> send(String path, ObjectNode changes, Class<T> type) {
+    return changes.isEmpty()
+        ? shared.connect().get(path, type)
+        : shared.connect().put(path, changes, type);
   }
 
   private String checked(String text) {

@@ -1,7 +1,11 @@
 package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.RedundancyView;
+import io.sandrift.volume.api.volumes.VolumeList;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.ListOptions;
@@ -91,8 +95,9 @@ final class VolumeListCommand implements Runnable {
                 server,
                 "label",
                 String.join(",", selectors)));
-    TextTable table = VolumeViews.list(answer.path("volumes"));
-    if (shared.isTable() && table.size() == 0 && answer.path("total").asInt() == 0) {
+    VolumeList list = Answer.of(answer, VolumeList.class).value();
+    TextTable table = VolumeViews.list(list.volumes());
+    if (shared.isTable() && table.size() == 0 && list.total() == 0) {
       boolean isFiltered =
           options.isSearch() || !selectors.isEmpty() || !(states + serviceClass + server).isEmpty();
       shared.note(
@@ -103,25 +108,21 @@ final class VolumeListCommand implements Runnable {
     }
     shared.print(answer, () -> table);
     if (shared.isTable()) {
-      warn(answer.path("volumes"));
-      options.printPosition(answer, "volumes", shared);
+      warn(list.volumes());
+      options.printPosition(
+          list.volumes().size(), list.total(), list.next() != null, "volumes", shared);
       shared.err().flush();
     }
   }
 
-  private void warn(JsonNode volumes) {
+  private void warn(List<VolumeView> volumes) {
     int incomplete = 0;
-    for (JsonNode volume : volumes) {
-      JsonNode redundancy = volume.path("redundancy");
-      if (!redundancy.isMissingNode()
-          && !VolumeViews.isComplete(redundancy)
-          && ++incomplete <= MAX_WARNINGS) {
+    for (VolumeView volume : volumes) {
+      RedundancyView redundancy = volume.redundancy();
+      if (redundancy != null && !redundancy.hasAllCopies() && ++incomplete <= MAX_WARNINGS) {
         shared.note(
             "%s: %s; %s"
-                .formatted(
-                    volume.path("name").asText(),
-                    redundancy.path("summary").asText(),
-                    redundancy.at("/nextLoss/summary").asText()));
+                .formatted(volume.name(), redundancy.summary(), redundancy.nextLoss().summary()));
       }
     }
     if (incomplete > MAX_WARNINGS) {

@@ -2,14 +2,17 @@ package io.sandrift.volume.cli.volume;
 
 import static io.sandrift.volume.cli.Cells.sizeIfKnown;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.VolumeMapView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.redundancy.CopyState;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,77 +41,76 @@ final class VolumeMapCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode map = shared.connect().get(name.path() + "/map");
-    shared.print(map, () -> partitions ? partitions(map) : servers(map));
+    Answer<VolumeMapView> answer = shared.connect().get(name.path() + "/map", VolumeMapView.class);
+    VolumeMapView map = answer.value();
+    shared.print(answer.json(), () -> partitions ? partitions(map) : servers(map));
     if (shared.isTable()) {
       shared.err().println();
-      VolumeViews.redundancy(TextTable.ofPairs(), map.path("redundancy")).print(shared.err());
-      for (JsonNode server : map.path("servers")) {
-        if (server.has("missing")) {
-          shared.note(server.path("missing").asText());
+      VolumeViews.redundancy(TextTable.ofPairs(), map.redundancy()).print(shared.err());
+      for (VolumeMapView.Server server : map.servers()) {
+        if (server.missing() != null) {
+          shared.note(server.missing());
         }
       }
     }
   }
 
-  private static TextTable servers(JsonNode map) {
+  private static TextTable servers(VolumeMapView map) {
     TextTable table =
         TextTable.headed("SERVER", "PARTITIONS", "EXTENTS", "USED", "COPIES", "PRIMARY OF");
-    for (JsonNode server : map.path("servers")) {
+    for (VolumeMapView.Server server : map.servers()) {
       table.row(
-          MissingDisk.inWords(server.path("server").asText()),
-          server.path("partitions").asText(),
-          server.path("extents").asText("-"),
-          sizeIfKnown(server, "allocatedBytes"),
-          server.path("copies").asText("-"),
-          ranges(map.path("partitions"), server.path("server").asText()));
+          MissingDisk.inWords(server.server()),
+          Integer.toString(server.partitions()),
+          Objects.toString(server.extents(), "-"),
+          sizeIfKnown(server.allocatedBytes()),
+          Objects.toString(server.copies(), "-"),
+          ranges(map.partitions(), server.server()));
     }
     return table;
   }
 
-  private static TextTable partitions(JsonNode map) {
+  private static TextTable partitions(VolumeMapView map) {
     TextTable table =
         TextTable.headed("PARTITION", "SERVER", "EPOCH", "COPIES", "IN SYNC", "STATE");
-    for (JsonNode partition : map.path("partitions")) {
+    for (VolumeMapView.Partition partition : map.partitions()) {
       table.row(
-          partition.path("partition").asText(),
-          MissingDisk.inWords(partition.path("server").asText()),
-          partition.path("epoch").asText(),
-          joined(partition.path("replicas")),
-          joined(partition.path("inSync")),
+          Integer.toString(partition.partition()),
+          MissingDisk.inWords(partition.server()),
+          Long.toString(partition.epoch()),
+          joined(partition.replicas()),
+          joined(partition.inSync()),
           state(partition));
     }
     return table;
   }
 
   /** Returns {@code ok}, or the problem. */
-  private static String state(JsonNode partition) {
+  private static String state(VolumeMapView.Partition partition) {
     StringJoiner state = new StringJoiner(", ").setEmptyValue("ok");
-    if (!partition.path("served").asBoolean(true)) {
+    if (Boolean.FALSE.equals(partition.served())) {
       state.add("not served");
     }
-    for (var copy : partition.path("copies").properties()) {
-      if (!copy.getValue().asText().equals("in-sync")) {
-        state.add(copy.getKey() + " " + copy.getValue().asText());
+    for (var copy : partition.copies().entrySet()) {
+      if (!copy.getValue().is(CopyState.IN_SYNC)) {
+        state.add(copy.getKey() + " " + copy.getValue());
       }
     }
     return MissingDisk.inWords(state.toString());
   }
 
   /** {@code 0-3,7} for the partitions of one server. */
-  private static String ranges(JsonNode partitions, String server) {
+  private static String ranges(List<VolumeMapView.Partition> partitions, String server) {
     List<Integer> numbers = new ArrayList<>();
-    for (JsonNode partition : partitions) {
-      if (partition.path("server").asText().equals(server)) {
-        numbers.add(partition.path("partition").asInt());
+    for (VolumeMapView.Partition partition : partitions) {
+      if (partition.server().equals(server)) {
+        numbers.add(partition.partition());
       }
     }
     return Words.ranges(numbers);
   }
 
-  private static String joined(JsonNode texts) {
-    StringJoiner joined = new StringJoiner(",");
-    texts.forEach(text -> joined.add(text.asText()));
-    return MissingDisk.inWords(joined.toString());
+  private static String joined(List<String> servers) {
+    return MissingDisk.inWords(String.join(",", servers));
   }
 }

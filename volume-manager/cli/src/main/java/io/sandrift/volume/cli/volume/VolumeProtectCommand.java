@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.volumes.VolumeView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -25,9 +26,10 @@ final class VolumeProtectCommand implements Runnable {
   @Override
   public void run() {
     String path = name.path() + "/protection";
-    JsonNode volume = shared.connect().put(path, JsonNodeFactory.instance.objectNode());
+    Answer<VolumeView> volume =
+        shared.connect().put(path, JsonNodeFactory.instance.objectNode(), VolumeView.class);
     shared.print(
         volume,
-        () -> TextTable.headed("Volume '" + name + "' is protected from deletion and rollback."));
+        any -> TextTable.headed("Volume '" + name + "' is protected from deletion and rollback."));
   }
 }

@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.VolumeRecoveryView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
@@ -73,16 +74,17 @@ final class VolumeRecoverCommand implements Runnable {
   public void run() {
     AdminClient client = shared.connect();
     String path = name.path() + "/recovery";
-    JsonNode preview =
+    Answer<VolumeRecoveryView> answer =
         client.get(
             path
                 + "?from="
                 + ApiPaths.encoded(from)
-                + (off.isEmpty() ? "" : "&isOff=" + ApiPaths.encoded(String.join(",", off))));
-    show(preview);
-    if (preview.has("obstacle")) {
-      throw new CommandFailure(
-          ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
+                + (off.isEmpty() ? "" : "&isOff=" + ApiPaths.encoded(String.join(",", off))),
+            VolumeRecoveryView.class);
+    VolumeRecoveryView preview = answer.value();
+    show(answer);
+    if (preview.obstacle() != null) {
+      throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.obstacle()));
     }
     confirm();
     ObjectNode request =
@@ -90,11 +92,11 @@ final class VolumeRecoverCommand implements Runnable {
             .objectNode()
             .put("from", from)
             .put("acceptLoss", true)
-            .put("fingerprint", preview.path("fingerprint").asText());
+            .put("fingerprint", preview.fingerprint());
     off.forEach(request.putArray("isOff")::add);
-    JsonNode done = client.post(path, request);
-    int taken = done.path("taken").asInt();
-    int left = done.path("partitions").size() - taken;
+    VolumeRecoveryView done = client.post(path, request, VolumeRecoveryView.class).value();
+    int taken = done.taken();
+    int left = done.partitions().size() - taken;
     shared.note(
         "Recovered %s of '%s' from %s. %s"
             .formatted(
@@ -106,39 +108,35 @@ final class VolumeRecoverCommand implements Runnable {
                     : "Still to be recovered from other servers: " + left + "."));
   }
 
-  private void show(JsonNode preview) {
-    if (!preview.path("partitions").isEmpty() || !shared.isTable()) {
-      shared.print(preview, () -> table(preview));
+  private void show(Answer<VolumeRecoveryView> answer) {
+    VolumeRecoveryView preview = answer.value();
+    if (!preview.partitions().isEmpty() || !shared.isTable()) {
+      shared.print(answer, VolumeRecoverCommand::table);
     }
-    if (preview.path("taken").asInt() > 0) {
+    if (preview.taken() > 0) {
       shared.note(
           "This changes %d of %s, in stripes all over the volume and its snapshots."
-              .formatted(
-                  preview.path("taken").asInt(),
-                  Words.counted(preview.path("of").asInt(), "partition")));
+              .formatted(preview.taken(), Words.counted(preview.of(), "partition")));
     }
-    if (preview.has("relatives")) {
-      shared.note("Its relatives lose the same: " + VolumeViews.relatives(preview) + ".");
+    if (preview.relatives() != null) {
+      shared.note(
+          "Its relatives lose the same: " + VolumeViews.relatives(preview.relatives()) + ".");
     }
     preview
-        .path("givenUp")
+        .givenUp()
         .forEach(
             server ->
                 shared.note(
-                    "If "
-                        + server.asText()
-                        + " returns, its copies of these partitions are erased."));
+                    "If " + server + " returns, its copies of these partitions are erased."));
   }
 
-  private static TextTable table(JsonNode preview) {
+  private static TextTable table(VolumeRecoveryView preview) {
     record Fate(String copy, String outcome) {}
     Map<Fate, List<Integer>> alike = new LinkedHashMap<>();
-    for (JsonNode each : preview.path("partitions")) {
+    for (VolumeRecoveryView.Partition each : preview.partitions()) {
       alike
-          .computeIfAbsent(
-              new Fate(each.path("copy").asText(), each.path("outcome").asText()),
-              first -> new ArrayList<>())
-          .add(each.path("partition").asInt());
+          .computeIfAbsent(new Fate(each.copy(), each.outcome()), first -> new ArrayList<>())
+          .add(each.partition());
     }
     TextTable table = TextTable.headed("PARTITIONS", "COPY", "OUTCOME", "NUMBERS");
     alike.forEach(

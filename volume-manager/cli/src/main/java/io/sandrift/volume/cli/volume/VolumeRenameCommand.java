@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.NameConverter;
@@ -41,17 +42,18 @@ final class VolumeRenameCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode volume =
+    Answer<VolumeView> volume =
         shared
             .connect()
             .put(
                 name.path() + "/name",
-                JsonNodeFactory.instance.objectNode().put("name", String.valueOf(newName)));
+                JsonNodeFactory.instance.objectNode().put("name", String.valueOf(newName)),
+                VolumeView.class);
     shared.print(
         volume,
-        () ->
+        renamed ->
             TextTable.headed(
                 "Volume '%s' is now '%s'. Its target stays %s."
-                    .formatted(name, newName, volume.path("target").asText())));
+                    .formatted(name, newName, renamed.target())));
   }
 }

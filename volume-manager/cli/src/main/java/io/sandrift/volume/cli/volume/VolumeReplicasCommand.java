@@ -1,8 +1,11 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.volumes.RedundancyView;
+import io.sandrift.volume.api.volumes.RelativesView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
@@ -14,8 +17,10 @@ import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,7 +63,7 @@ final class VolumeReplicasCommand implements Runnable {
   public void run() {
     AdminClient client = shared.connect();
     String path = name.path();
-    int before = client.get(path).path("replicas").asInt();
+    int before = client.get(path, VolumeView.class).value().properties().replicas();
     if (replicas >= 1 && replicas < before) {
       consent.require(
           List.of(
@@ -70,39 +75,39 @@ final class VolumeReplicasCommand implements Runnable {
                       replicas == 1 ? "one server or disk" : "two servers")),
           shared.err());
     }
-    JsonNode changed =
+    Answer<VolumeView> changed =
         client.put(
-            path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));
-    Warnings.print(changed, shared.format(), shared.err());
-    if (changed.has("relatives")) {
-      shared.note("This holds for its relatives too: " + VolumeViews.relatives(changed));
+            path + "/properties",
+            JsonNodeFactory.instance.objectNode().put("replicas", replicas),
+            VolumeView.class);
+    Warnings.print(changed.value().warnings(), shared.format(), shared.err());
+    RelativesView relatives = changed.value().family().relatives();
+    if (relatives != null) {
+      shared.note("This holds for its relatives too: " + VolumeViews.relatives(relatives));
     }
-    JsonNode volume = isImpatient ? changed : watch(client, path);
     shared.print(
-        volume, () -> VolumeViews.redundancy(TextTable.ofPairs(), volume.path("redundancy")));
+        isImpatient ? changed : watch(client, path),
+        volume -> VolumeViews.redundancy(TextTable.ofPairs(), volume.redundancy()));
   }
 
-  private JsonNode watch(AdminClient client, String path) {
+  private Answer<VolumeView> watch(AdminClient client, String path) {
     String last = "";
     long advanced = System.nanoTime();
     while (true) {
-      JsonNode volume = client.get(path);
-      if (volume.path("replicas").asInt() != replicas) {
+      Answer<VolumeView> answer = client.get(path, VolumeView.class);
+      VolumeView volume = answer.value();
+      if (volume.properties().replicas() != replicas) {
         throw new CommandFailure(
             ExitCode.FAILURE,
-            "somebody else has set its replicas to " + volume.path("replicas").asInt());
+            "somebody else has set its replicas to " + volume.properties().replicas());
       }
-      JsonNode redundancy = volume.path("redundancy");
-      boolean isComplete = VolumeViews.isComplete(redundancy);
-      int surplus = redundancy.at("/partitions/surplus").asInt();
-      if (isComplete && surplus == 0) {
-        return volume;
+      RedundancyView redundancy = volume.redundancy();
+      if (redundancy != null
+          && redundancy.hasAllCopies()
+          && redundancy.partitions().surplus() == 0) {
+        return answer;
       }
-      String line =
-          isComplete
-              ? "dropping copies of " + Words.counted(surplus, "partition")
-              : ControlCharacters.escapeLine(
-                  redundancy.path("summary").asText("it isn't open at this server yet"));
+      String line = progress(redundancy);
       if (!line.equals(last)) {
         shared.note(line);
         last = line;
@@ -114,9 +119,20 @@ final class VolumeReplicasCommand implements Runnable {
                 .formatted(
                     timeoutSeconds,
                     ControlCharacters.escapeLine(
-                        redundancy.path("advice").asText("see 'sandrift cluster status'"))));
+                        Optional.ofNullable(redundancy)
+                            .map(RedundancyView::advice)
+                            .orElse("see 'sandrift cluster status'"))));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
+  }
+
+  private static String progress(@Nullable RedundancyView redundancy) {
+    if (redundancy == null) {
+      return "it isn't open at this server yet";
+    }
+    return redundancy.hasAllCopies()
+        ? "dropping copies of " + Words.counted(redundancy.partitions().surplus(), "partition")
+        : ControlCharacters.escapeLine(redundancy.summary());
   }
 }

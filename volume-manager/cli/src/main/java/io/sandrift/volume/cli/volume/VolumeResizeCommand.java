@@ -1,11 +1,13 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.volumes.PropertiesView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.NewSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextConverter;
@@ -51,15 +53,15 @@ final class VolumeResizeCommand implements Runnable {
     }
     AdminClient server = shared.connect();
     String path = name.path();
-    JsonNode present = server.get(path);
-    ByteSize wanted =
-        size.from(present.path("sizeBytes").asLong())
-            .roundedUpTo(present.path("blockBytes").asInt(1));
-    JsonNode volume =
+    PropertiesView present = server.get(path, VolumeView.class).value().properties();
+    ByteSize wanted = size.from(present.sizeBytes()).roundedUpTo(Math.max(1, present.blockBytes()));
+    Answer<VolumeView> volume =
         server.put(
-            path + "/size", JsonNodeFactory.instance.objectNode().put("sizeBytes", wanted.bytes()));
-    shared.print(volume, () -> VolumeViews.one(volume));
-    Warnings.print(volume, shared.format(), shared.err());
+            path + "/size",
+            JsonNodeFactory.instance.objectNode().put("sizeBytes", wanted.bytes()),
+            VolumeView.class);
+    shared.print(volume, VolumeViews::one);
+    Warnings.print(volume.value().warnings(), shared.format(), shared.err());
   }
 
   static final class Converter extends TextConverter<NewSize> {

@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameConverter;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -58,10 +59,13 @@ final class VolumeRestoreCommand implements Runnable {
     if (newName != null) {
       request.put("as", newName.value());
     }
-    JsonNode volume =
+    Answer<VolumeView> volume =
         shared
             .connect()
-            .post(TrashCommand.PATH + "/" + (id == null ? name : id) + "/restore", request);
-    shared.print(volume, () -> VolumeViews.one(volume));
+            .post(
+                TrashCommand.PATH + "/" + (id == null ? name : id) + "/restore",
+                request,
+                VolumeView.class);
+    shared.print(volume, VolumeViews::one);
   }
 }

@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.Warnings;
@@ -42,8 +43,9 @@ final class VolumeSetCommand implements Runnable {
                   .map(PropertyOptions::name)
                   .collect(Collectors.joining(", ")));
     }
-    JsonNode volume = shared.connect().put(name.path() + "/properties", changes);
-    shared.print(volume, () -> VolumeViews.one(volume));
-    Warnings.print(volume, shared.format(), shared.err());
+    Answer<VolumeView> volume =
+        shared.connect().put(name.path() + "/properties", changes, VolumeView.class);
+    shared.print(volume, VolumeViews::one);
+    Warnings.print(volume.value().warnings(), shared.format(), shared.err());
   }
 }

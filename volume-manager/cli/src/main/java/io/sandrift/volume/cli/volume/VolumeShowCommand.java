@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.VolumeView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
@@ -21,7 +22,7 @@ final class VolumeShowCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode volume = shared.connect().get(name.path());
-    shared.print(volume, () -> VolumeViews.one(volume));
+    Answer<VolumeView> volume = shared.connect().get(name.path(), VolumeView.class);
+    shared.print(volume, VolumeViews::one);
   }
 }

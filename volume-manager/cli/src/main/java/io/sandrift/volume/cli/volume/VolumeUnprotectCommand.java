@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.VolumeView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -23,7 +24,7 @@ final class VolumeUnprotectCommand implements Runnable {
   @Override
   public void run() {
     String path = name.path() + "/protection";
-    JsonNode volume = shared.connect().delete(path);
-    shared.print(volume, () -> TextTable.headed("Volume '" + name + "' is no longer protected."));
+    Answer<VolumeView> volume = shared.connect().delete(path, VolumeView.class);
+    shared.print(volume, any -> TextTable.headed("Volume '" + name + "' is no longer protected."));
   }
 }

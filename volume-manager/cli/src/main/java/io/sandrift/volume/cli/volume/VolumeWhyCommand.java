@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.volumes.DiagnosisView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
@@ -36,33 +37,28 @@ final class VolumeWhyCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode why = shared.connect().get(name.path() + "/why?seconds=" + seconds);
-    shared.print(why, () -> table(why));
-    Warnings.print(why, shared.format(), shared.out());
-    MissingServersWarning.print(why, shared.err());
+    Answer<DiagnosisView> why =
+        shared.connect().get(name.path() + "/why?seconds=" + seconds, DiagnosisView.class);
+    shared.print(why, VolumeWhyCommand::table);
+    Warnings.print(why.value().warnings(), shared.format(), shared.out());
+    MissingServersWarning.print(why.value().missing(), shared.err());
   }
 
-  private static TextTable table(JsonNode why) {
+  private static TextTable table(DiagnosisView why) {
     TextTable table =
         TextTable.ofPairs()
-            .row(
-                why.path("volume").asText(),
-                LimitViews.use(why.path("use"))
-                    + ", queue depth "
-                    + why.path("queueDepth").asText());
-    for (JsonNode finding : why.path("findings")) {
+            .row(why.volume(), LimitViews.use(why.use()) + ", queue depth " + why.queueDepth());
+    for (DiagnosisView.Finding finding : why.findings()) {
       table
           .row("", "")
-          .row(
-              LimitViews.percent(finding.path("share")) + " " + finding.path("cause").asText(),
-              finding.path("summary").asText())
-          .row("", finding.path("advice").asText());
+          .row(LimitViews.percent(finding.share()) + " " + finding.cause(), finding.summary())
+          .row("", finding.advice());
     }
-    if (why.has("locality")) {
-      table.row("", "").row("Locality", why.at("/locality/summary").asText());
+    if (why.locality() != null) {
+      table.row("", "").row("Locality", why.locality().summary());
     }
-    if (why.has("zones")) {
-      table.row("Zones", why.at("/zones/summary").asText());
+    if (why.zones() != null) {
+      table.row("Zones", why.zones().summary());
     }
     return table;
   }
