@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.cluster;
 import io.sandrift.volume.api.operations.OperationList;
 import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.Cells;
 import io.sandrift.volume.cli.MissingServersWarning;
