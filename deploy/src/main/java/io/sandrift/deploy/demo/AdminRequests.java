@@ -9,6 +9,7 @@ import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.api.balance.PlannerView;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.api.mirrors.MirrorView;
@@ -137,9 +138,11 @@ record AdminRequests(HostPort admin) {
   /** Returns all problems and warnings that the dashboard shows. */
   List<String> troubles() throws IOException {
     List<String> troubles = overloadedServers();
-    JsonNode cluster = get("/v1/cluster");
-    cluster.path("problems").forEach(problem -> troubles.add(problem.asText()));
-    cluster.path("warnings").forEach(warning -> troubles.add(warning.asText()));
+    ClusterStatusView.Diagnosis diagnosis =
+        AnswerJson.read(get("/v1/cluster"), ClusterStatusView.class).diagnosis();
+    troubles.addAll(diagnosis.problems());
+    troubles.addAll(diagnosis.warnings());
+
     return troubles;
   }
 

@@ -1,10 +1,10 @@
 package io.sandrift.deploy.csi;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.linux.OpenIscsi;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.CommandFailure;
@@ -12,6 +12,8 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,7 +44,9 @@ final class CheckCommand implements Runnable {
   @Option(names = "--node", description = "Check this machine instead of the cluster.")
   private boolean isNode;
 
-  private final ArrayNode results = JsonNodeFactory.instance.arrayNode();
+  private record Result(String subject, boolean ok, String detail) {}
+
+  private final List<Result> results = new ArrayList<>();
 
   @Override
   public void run() {
@@ -60,9 +64,9 @@ final class CheckCommand implements Runnable {
         .format()
         .print(
             spec.commandLine().getOut(),
-            JsonNodeFactory.instance.objectNode().set("checks", results),
+            JsonNodeFactory.instance.objectNode().set("checks", Json.MAPPER.valueToTree(results)),
             this::table);
-    if (results.valueStream().anyMatch(result -> !result.path("ok").asBoolean())) {
+    if (results.stream().anyMatch(result -> !result.ok())) {
       throw new CommandFailure(ExitCode.FAILURE, "a check has failed");
     }
   }
@@ -99,17 +103,13 @@ final class CheckCommand implements Runnable {
   }
 
   private void add(String subject, boolean isOk, String detail) {
-    results.addObject().put("subject", subject).put("ok", isOk).put("detail", detail);
+    results.add(new Result(subject, isOk, detail));
   }
 
   private TextTable table() {
     TextTable table = TextTable.headed("CHECK", "RESULT", "DETAIL");
     results.forEach(
-        result ->
-            table.row(
-                result.path("subject").asText(),
-                result.path("ok").asBoolean() ? "ok" : "FAILED",
-                result.path("detail").asText()));
+        result -> table.row(result.subject(), result.ok() ? "ok" : "FAILED", result.detail()));
     return table;
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.deploy.disks;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.SystemdServices;
@@ -11,6 +10,7 @@ import io.sandrift.server.node.setup.LocalAddress;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.DiskCalls;
@@ -139,7 +139,7 @@ public final class DiskOptions {
    *
    * @return the cluster's status
    */
-  public JsonNode startServer(LocalMachine local, MachineState state)
+  public ClusterStatusView startServer(LocalMachine local, MachineState state)
       throws IOException, SetupException, SettingsException {
     LocalDisks disks = new LocalDisks(local);
     if (LocalDisks.isRoot() && !disks.files.keys().isEmpty()) {
@@ -150,7 +150,7 @@ public final class DiskOptions {
       // A repeated run may have other options than the one that was admitted.
       requireEncryption(local);
     }
-    JsonNode status =
+    ClusterStatusView status =
         addition == null ? local.startServer(state) : startWith(addition, disks, state);
     if (disks.allowsPlain(format)) {
       serverOf(local, state).allowPlainDataDirectory();
@@ -163,7 +163,8 @@ public final class DiskOptions {
     return new ServerDisks(local.adminClient(state), state.machine().name());
   }
 
-  private static JsonNode startWith(DeviceAddition addition, LocalDisks disks, MachineState state)
+  private static ClusterStatusView startWith(
+      DeviceAddition addition, LocalDisks disks, MachineState state)
       throws IOException, SetupException, SettingsException {
     LocalMachine local = disks.machine;
     // A new server gets copies at once. An old one must first say which names its disks have.
@@ -172,7 +173,7 @@ public final class DiskOptions {
       addition.format(Set.of());
       addition.announce();
     }
-    JsonNode status = local.startServer(state);
+    ClusterStatusView status = local.startServer(state);
     ServerDisks server = serverOf(local, state);
     if (!isNew) {
       Set<Path> taken;
@@ -187,6 +188,6 @@ public final class DiskOptions {
     }
     addition.add(server, null);
     DiskCalls.noteOf(server.list().get(ServerDisks.DATA_DIRECTORY)).ifPresent(local::tell);
-    return server.client().get("/v1/cluster");
+    return server.client().get("/v1/cluster", ClusterStatusView.class).value();
   }
 }

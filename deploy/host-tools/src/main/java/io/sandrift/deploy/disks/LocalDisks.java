@@ -21,6 +21,7 @@ import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -102,7 +103,9 @@ final class LocalDisks {
   ServerDisks server(AdminMixin admin, @Nullable String meant)
       throws IOException, SetupException, SettingsException {
     String name =
-        meant != null ? meant : admin.connect().get("/v1/cluster").path("answeredBy").asText();
+        meant != null
+            ? meant
+            : admin.connect().get("/v1/cluster", ClusterStatusView.class).value().answeredBy();
     if (!runs(name)) {
       throw new CommandFailure(
           ExitCode.CONFLICT,

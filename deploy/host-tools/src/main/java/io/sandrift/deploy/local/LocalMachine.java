@@ -19,6 +19,7 @@ import io.sandrift.server.node.setup.ZooKeeperAccess;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
@@ -311,13 +312,15 @@ public final class LocalMachine {
   }
 
   /** Starts the server, and returns the cluster's status as it sees it. */
-  public JsonNode startServer(MachineState state) throws IOException, SettingsException {
+  public ClusterStatusView startServer(MachineState state) throws IOException, SettingsException {
     tell("Starting the server.");
     LocalServer server = server(state);
 
     services.start(Service.SERVER);
     AdminClient client = LocalServerLookup.connect(server);
-    return await(Service.SERVER, () -> Optional.of(client.get("/v1/cluster")));
+    return await(
+        Service.SERVER,
+        () -> Optional.of(client.get("/v1/cluster", ClusterStatusView.class).value()));
   }
 
   public LocalServer server(MachineState state) throws IOException, SettingsException {
@@ -393,16 +396,14 @@ public final class LocalMachine {
       String headline,
       MachineState state,
       EnsembleState ensemble,
-      JsonNode status,
+      List<String> problems,
       OutputFormat format,
       PrintWriter out) {
     Machine self = state.machine();
     services
         .advice(self.witness() ? List.of(Service.ZOOKEEPER) : List.of(Service.values()))
         .ifPresent(this::tell);
-    status
-        .path("problems")
-        .forEach(problem -> tell("Note: " + ControlCharacters.escapeLine(problem.asText())));
+    problems.forEach(problem -> tell("Note: " + ControlCharacters.escapeLine(problem)));
     if (format == OutputFormat.table) {
       out.println(headline + " " + ensemble.summary());
       out.flush();

@@ -1,6 +1,5 @@
 package io.sandrift.deploy.machine;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.deploy.disks.DiskOptions;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
@@ -113,10 +112,11 @@ final class InitCommand implements Runnable {
         local.tell(
             "Note: Safari refuses the dashboard, since --certificate-lifetime is above 823d.");
       }
-      JsonNode status = disks.startServer(local, state);
+      List<String> problems = disks.startServer(local, state).diagnosis().problems();
       local.tell(
           "To add a machine, run 'sandrift cluster token' here, and 'sandrift cluster join' there.");
-      local.report("Ready.", state, ensemble, status, output.format(), spec.commandLine().getOut());
+      local.report(
+          "Ready.", state, ensemble, problems, output.format(), spec.commandLine().getOut());
     }
   }
 

@@ -1,7 +1,5 @@
 package io.sandrift.deploy.machine;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.deploy.disks.DiskOptions;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
@@ -137,14 +135,16 @@ final class JoinCommand implements Runnable {
       }
       Files.deleteIfExists(attemptFile(local));
       EnsembleState ensemble = local.startMember(state);
-      JsonNode status =
-          state.machine().witness() ? MissingNode.getInstance() : disks.startServer(local, state);
+      List<String> problems =
+          state.machine().witness()
+              ? List.of()
+              : disks.startServer(local, state).diagnosis().problems();
       local.tellOfAuthority();
       local.report(
           "Joined as " + state.machine().name() + ".",
           state,
           ensemble,
-          status,
+          problems,
           output.format(),
           spec.commandLine().getOut());
     } catch (JoinRefusedException e) {

@@ -1,12 +1,13 @@
 package io.sandrift.deploy.machine;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.Services.Service;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.cluster.LocalServerView;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -36,8 +37,14 @@ final class SafeRestart {
   private final RestartLock restartLock;
   private final boolean allowsPause;
 
-  /** The server's state when the restart lock was acquired. */
-  private JsonNode before = MissingNode.getInstance();
+  /**
+   * When the server's maintenance was to end, as the restart lock was acquired; null if it had
+   * none.
+   */
+  private @Nullable Instant earlierMaintenanceEnd;
+
+  /** Whether the server was drained at that time. */
+  private boolean wasDrained;
 
   SafeRestart(
       LocalMachine local,
@@ -59,8 +66,9 @@ final class SafeRestart {
   void run(@Nullable Machine member) throws IOException, SetupException {
     awaitServer();
     restartLock.acquire(this::obstaclesToBegin);
-    boolean keepsMaintenance = maintenanceLeft(before).compareTo(MAINTENANCE.plusMinutes(1)) > 0;
-    if (before.has("maintenanceUntil") && !keepsMaintenance) {
+    boolean keepsMaintenance =
+        timeUntil(earlierMaintenanceEnd).compareTo(MAINTENANCE.plusMinutes(1)) > 0;
+    if (earlierMaintenanceEnd != null && !keepsMaintenance) {
       local.tell(
           "Its maintenance is nearly over, or left by an earlier restart, and ends with this one.");
     }
@@ -86,7 +94,9 @@ final class SafeRestart {
     restartLock.await(
         "the server is restarted, but copies are missing",
         () -> {
-          List<String> incomplete = StopCheck.incompleteVolumes(client.get("/v1/cluster"));
+          List<String> incomplete =
+              StopCheck.incompleteVolumes(
+                  client.get("/v1/cluster", ClusterStatusView.class).value());
           if (incomplete.isEmpty()) {
             restore(keepsMaintenance);
           }
@@ -100,9 +110,10 @@ final class SafeRestart {
   private void awaitServer() throws IOException {
     String answering =
         local
-            .await(Service.SERVER, () -> Optional.of(client.get("/v1/server")))
-            .path("id")
-            .asText();
+            .await(
+                Service.SERVER, () -> Optional.of(client.get("/v1/server", LocalServerView.class)))
+            .value()
+            .id();
     if (!answering.equals(id)) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -123,13 +134,15 @@ final class SafeRestart {
           ControlCharacters.escapeLine(String.join("; ", check.costs()))
               + ". Add a copy with 'sandrift volume replicas', or let hosts wait with --allow-pause");
     }
-    before = check.server();
+    earlierMaintenanceEnd = check.server().maintenanceUntil();
+    wasDrained = check.server().draining();
     return check.obstacles();
   }
 
   /** Begins or renews the maintenance, too. */
   private List<String> obstaclesToStop() {
-    if (maintenanceLeft(client.get(path)).compareTo(RENEWED_BELOW) < 0) {
+    ServerView server = client.get(path, ServerView.class).value();
+    if (timeUntil(server.maintenanceUntil()).compareTo(RENEWED_BELOW) < 0) {
       client.put(
           path + "/maintenance",
           Json.MAPPER.createObjectNode().put("seconds", MAINTENANCE.toSeconds()));
@@ -139,7 +152,7 @@ final class SafeRestart {
     if (!allowsPause) {
       obstacles.addAll(check.costs());
     }
-    if (!check.isAlone() && check.server().path("sessions").asInt() > 0) {
+    if (!check.isAlone() && check.server().sessions() > 0) {
       obstacles.add("sessions are moving to other servers, or a multipath host has no other path");
     }
     return obstacles;
@@ -156,12 +169,10 @@ final class SafeRestart {
   }
 
   private boolean wasOnlyDrained() {
-    return before.path("draining").asBoolean() && !before.has("maintenanceUntil");
+    return wasDrained && earlierMaintenanceEnd == null;
   }
 
-  private static Duration maintenanceLeft(JsonNode server) {
-    return server.has("maintenanceUntil")
-        ? Duration.between(Instant.now(), Instant.parse(server.path("maintenanceUntil").asText()))
-        : Duration.ZERO;
+  private static Duration timeUntil(@Nullable Instant end) {
+    return end == null ? Duration.ZERO : Duration.between(Instant.now(), end);
   }
 }

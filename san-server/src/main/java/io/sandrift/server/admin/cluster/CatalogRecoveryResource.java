@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -12,6 +9,8 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.recovery.rebuild.CatalogRecovery;
 import io.sandrift.server.recovery.rebuild.RecoveryPreview;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.CatalogRecoveryView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Locale;
@@ -64,32 +63,27 @@ public final class CatalogRecoveryResource implements AdminResource {
     exchange.answer(view(done));
   }
 
-  private static ObjectNode view(RecoveryPreview outlook) {
-    ObjectNode view = JsonNodeFactory.instance.objectNode().put("catalog", word(outlook.state()));
-    if (!outlook.reason().isEmpty()) {
-      view.put("reason", outlook.reason());
-    }
-    if (!outlook.obstacle().isEmpty()) {
-      view.put("obstacle", outlook.obstacle());
-    }
-    view.put("mayLoseData", !outlook.atRisk().isEmpty());
-    ArrayNode servers = view.putArray("servers");
-    outlook
-        .servers()
-        .forEach(
-            (server, state) ->
-                servers.addObject().put("id", server.value()).put("state", word(state)));
-    ArrayNode volumes = view.putArray("volumes");
-    outlook
-        .volumes()
-        .forEach(
-            (name, state) ->
-                volumes.addObject().put("name", name.value()).put("state", word(state)));
-    return view;
+  private static CatalogRecoveryView view(RecoveryPreview outlook) {
+    return new CatalogRecoveryView(
+        word(outlook.state()),
+        outlook.reason().isEmpty() ? null : outlook.reason(),
+        outlook.obstacle().isEmpty() ? null : outlook.obstacle(),
+        !outlook.atRisk().isEmpty(),
+        outlook.servers().entrySet().stream()
+            .map(
+                each ->
+                    new CatalogRecoveryView.Server(each.getKey().value(), word(each.getValue())))
+            .toList(),
+        outlook.volumes().entrySet().stream()
+            .map(
+                each ->
+                    new CatalogRecoveryView.Volume(each.getKey().value(), word(each.getValue())))
+            .toList());
   }
 
-  private static String word(Enum<?> state) {
-    return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  /** The API's value of the same name. */
+  private static <E extends Enum<E>> OpenEnum<E> word(Enum<?> state) {
+    return new OpenEnum<>(state.name().toLowerCase(Locale.ROOT).replace('_', '-'));
   }
 
   private static Set<ServerId> servers(List<String> names) {

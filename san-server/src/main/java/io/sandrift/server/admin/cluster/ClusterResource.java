@@ -1,9 +1,7 @@
 package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
@@ -16,9 +14,12 @@ import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.cluster.ServerHealthView;
+import io.sandrift.volume.api.cluster.ServerHealthView.Health;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.redundancy.Redundancy;
@@ -26,6 +27,7 @@ import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Fullness.Level;
 import io.sandrift.volume.text.Words;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,27 +95,12 @@ public final class ClusterResource implements AdminResource {
     Optional<String> staleReason = coordination.trouble().or(survey::staleReason);
     staleReason.ifPresent(problems::add);
     redundancies.split().ifPresent(problems::add);
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer.put("health", "ok").put("answeredBy", status.self().id().value());
-    id.get().ifPresent(known -> answer.put("id", known.toString()));
-    ObjectNode zookeeper = answer.putObject("zookeeper");
-    zookeeper
-        .put("connect", coordination.connectString())
-        .put("connected", coordination.awaySince().isEmpty());
-    coordination.awaySince().ifPresent(since -> zookeeper.put("awaySince", since.toString()));
-    ArrayNode servers = answer.putArray("servers");
-
+    Optional<Instant> awaySince = coordination.awaySince();
+    List<ServerHealthView> servers = new ArrayList<>();
     for (Member member : members) {
-      PeerQueries.Reply reply = stores.getOrDefault(member.id(), NOT_ASKED);
-      ObjectNode view = server(member, reply, problems);
-      fault(member.id(), survey)
-          .ifPresent(
-              fault -> {
-                view.put("health", "failed");
-                problems.add(fault);
-              });
-      servers.add(view);
+      servers.add(server(member, stores.getOrDefault(member.id(), NOT_ASKED), survey, problems));
     }
+
     versions(members, problems);
     List<Redundancy> volumes = survey.all();
     List<String> causes = new ArrayList<>(problems);
@@ -133,37 +120,45 @@ public final class ClusterResource implements AdminResource {
     members.stream()
         .flatMap(member -> Stream.ofNullable(stores.getOrDefault(member.id(), NOT_ASKED).view()))
         .forEach(store -> store.path("diskNotes").forEach(note -> notes.add(note.asText())));
-    coordination
-        .ensemble()
-        .ifPresent(
-            ensemble -> {
-              zookeeper.put("canFailOver", ensemble.spareVoters() > 0);
-              if (ensemble.spareVoters() == 0) {
-                notes.add(0, "the cluster can't fail over. " + ensemble.summary());
-              }
-            });
-    answer.set("notes", Views.names(notes));
-    byState(volumes, staleReason.isEmpty(), mostNames, answer);
+    Optional<EnsembleState> ensemble = coordination.ensemble();
+    ensemble
+        .filter(state -> state.spareVoters() == 0)
+        .ifPresent(state -> notes.add(0, "the cluster can't fail over. " + state.summary()));
+
     boolean isFailing = volumes.stream().anyMatch(this::isFailing);
     Set<String> gone =
         volumes.stream()
             .flatMap(each -> each.away().stream())
             .map(ServerId::value)
             .collect(Collectors.toSet());
-    new HealthFindings(causes, gone, disks, warnings.get(), alerts.get())
-        .addTo(answer, problems, isFailing);
-    exchange.answer(answer);
+    HealthFindings findings = new HealthFindings(causes, gone, disks, warnings.get(), alerts.get());
+    ClusterStatusView.ZooKeeper zookeeper =
+        new ClusterStatusView.ZooKeeper(
+            coordination.connectString(),
+            awaySince.isEmpty(),
+            awaySince.orElse(null),
+            ensemble.map(state -> state.spareVoters() > 0).orElse(null));
+    exchange.answer(
+        new ClusterStatusView(
+            OpenEnum.of(findings.health(isFailing)),
+            null,
+            status.self().id().value(),
+            id.get().map(UUID::toString).orElse(null),
+            zookeeper,
+            servers,
+            notes,
+            byState(volumes, staleReason.isEmpty(), mostNames),
+            findings.diagnosis(problems)));
   }
 
   /**
    * Groups the volumes by redundancy state. Stale partition maps can show that copies are missing,
    * but not that all are in sync, so healthy volumes are then listed as unconfirmed.
    */
-  private static void byState(
-      List<Redundancy> volumes, boolean isCurrent, int mostNames, ObjectNode answer) {
-    ObjectNode names = answer.putObject("volumes");
+  private static ClusterStatusView.VolumeStates byState(
+      List<Redundancy> volumes, boolean isCurrent, int mostNames) {
     long total = volumes.stream().filter(each -> !each.volume().isDeleted()).count();
-    ObjectNode counts = answer.put("volumeTotal", total).putObject("volumeCounts");
+
     Map<String, List<VolumeName>> byState = new LinkedHashMap<>();
     for (Redundancy.State state : Redundancy.State.values()) {
       byState.put(state.toString(), Redundancy.names(volumes, each -> each.state() == state));
@@ -171,11 +166,14 @@ public final class ClusterResource implements AdminResource {
     if (!isCurrent) {
       byState.put("unconfirmed", byState.put(Redundancy.State.WHOLE.toString(), List.of()));
     }
+    Map<String, List<String>> names = new LinkedHashMap<>();
+    Map<String, Integer> counts = new LinkedHashMap<>();
     byState.forEach(
         (state, found) -> {
-          names.set(state, Views.names(found, mostNames));
+          names.put(state, found.stream().limit(mostNames).map(VolumeName::value).toList());
           counts.put(state, found.size());
         });
+    return new ClusterStatusView.VolumeStates(names, total, counts);
   }
 
   private void unreadable(List<String> problems) {
@@ -191,40 +189,59 @@ public final class ClusterResource implements AdminResource {
   private static final PeerQueries.Reply NOT_ASKED =
       new PeerQueries.Reply(null, "it joined while this was asked");
 
-  private ObjectNode server(Member member, PeerQueries.Reply reply, List<String> problems) {
-    ObjectNode view = Views.member(member);
-    roles.of(member.id()).forEach(view.putArray("roles")::add);
-    addMaintenance(member.id(), view);
+  private ServerHealthView server(
+      Member member, PeerQueries.Reply reply, RedundancyQuery.Poll survey, List<String> problems) {
+    ServerId server = member.id();
     JsonNode store = reply.view();
+    Health health;
     if (store == null) {
       problems.add(reply.missing());
-      return view.put("health", "silent").put("missing", reply.missing());
+      health = Health.SILENT;
+    } else {
+      health = storeHealth(server, store, problems);
     }
-    long capacity = store.path("capacityBytes").asLong();
-    long allocated = store.path("allocatedBytes").asLong();
-    view.put("health", "ok")
-        .put("capacityBytes", capacity)
-        .put("allocatedBytes", allocated)
-        .put("sessions", store.path("sessions").asInt());
-    if (store.has("deadDisks")) {
-      view.set("deadDisks", store.path("deadDisks"));
-    }
-    Fullness fullness = new Fullness(capacity, allocated);
+    Optional<String> fault = fault(server, survey);
+    fault.ifPresent(problems::add);
+    return new ServerHealthView(
+        server.value(),
+        ServerResource.registration(member),
+        roles.of(server),
+        redundancies.maintenanceUntil(server).orElse(null),
+        OpenEnum.of(fault.isPresent() ? Health.FAILED : health),
+        store == null ? reply.missing() : null,
+        null,
+        store == null ? null : usage(store));
+  }
+
+  private static ServerHealthView.Usage usage(JsonNode store) {
+    return new ServerHealthView.Usage(
+        store.path("capacityBytes").asLong(),
+        store.path("allocatedBytes").asLong(),
+        store.path("sessions").asInt(),
+        store.has("deadDisks")
+            ? store.path("deadDisks").valueStream().map(JsonNode::asText).toList()
+            : null);
+  }
+
+  private static Health storeHealth(ServerId server, JsonNode store, List<String> problems) {
+    Health health = Health.OK;
+    ServerHealthView.Usage usage = usage(store);
+    Fullness fullness = new Fullness(usage.capacityBytes(), usage.allocatedBytes());
     if (fullness.isAbove(Level.NEARLY_FULL)) {
-      view.put("health", fullness.isAbove(Level.FULL) ? "full" : "nearly-full");
+      health = fullness.isAbove(Level.FULL) ? Health.FULL : Health.NEARLY_FULL;
       problems.add(
           "server "
-              + member.id()
+              + server
               + " has used "
               + Math.round(100 * fullness.share())
               + " % of its space; delete or move something, or add a server");
     }
     String damage = store.path("damage").asText();
     if (!damage.isEmpty()) {
-      view.put("health", "damaged");
-      problems.add("server " + member.id() + " " + damage);
+      health = Health.DAMAGED;
+      problems.add("server " + server + " " + damage);
     }
-    return view;
+    return health;
   }
 
   private static Optional<String> fault(ServerId server, RedundancyQuery.Poll survey) {
@@ -273,7 +290,7 @@ public final class ClusterResource implements AdminResource {
   private void gone(
       List<Member> members,
       List<Redundancy> volumes,
-      ArrayNode servers,
+      List<ServerHealthView> servers,
       List<String> problems,
       List<String> causes) {
     Map<ServerId, List<VolumeName>> gone = new TreeMap<>();
@@ -291,14 +308,12 @@ public final class ClusterResource implements AdminResource {
             problems.add(loss + " of " + Words.listed(names));
             return;
           }
-          addMaintenance(
-              server,
-              servers
-                  .addObject()
-                  .put("id", server.value())
-                  .put("health", "gone")
-                  .put("missing", "it is down")
-                  .put("removed", redundancies.isRemoved(server)));
+          servers.add(
+              ServerHealthView.down(
+                  server.value(),
+                  redundancies.maintenanceUntil(server).orElse(null),
+                  redundancies.isRemoved(server)));
+
           causes.add("server %s is down; %s".formatted(server, aboutAbsence(server)));
           problems.add(
               "server %s is down, and holds %s of %s; %s"
@@ -319,12 +334,6 @@ public final class ClusterResource implements AdminResource {
         .map(until -> "it is in maintenance until " + until)
         .or(() -> redundancies.linkAdvice(Set.of(server)))
         .orElse("start that server");
-  }
-
-  private void addMaintenance(ServerId server, ObjectNode view) {
-    redundancies
-        .maintenanceUntil(server)
-        .ifPresent(until -> view.put("maintenanceUntil", until.toString()));
   }
 
   /** Risks that may be deliberate. They don't affect the health status. */

@@ -1,8 +1,6 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.roster.CatchUp;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.MemberStatus;
@@ -14,9 +12,12 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.EnsembleView;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/ensemble}: lists the machines of the ZooKeeper ensemble that Sandrift manages,
@@ -44,48 +45,56 @@ public final class EnsembleResource implements AdminResource {
         .delete(PATH + "/machines/{name}", Role.ADMIN, this::remove);
   }
 
-  private ObjectNode view() {
-    Optional<EnsembleState> found = zookeeper.ask(znodes::read);
-    ObjectNode view = JsonNodeFactory.instance.objectNode().put("managed", found.isPresent());
-    ArrayNode machines = view.putArray("machines");
-    found.ifPresent(
-        state -> {
-          view.put("spareVoters", state.spareVoters()).put("summary", state.summary());
-          state.problem(Set.of()).ifPresent(words -> view.put("problem", words));
-          state.roster().machines().forEach(each -> describe(state, each, machines.addObject()));
-        });
-    return view;
+  private EnsembleView view() {
+    return zookeeper
+        .ask(znodes::read)
+        .map(this::view)
+        .orElseGet(() -> new EnsembleView(false, List.of(), null, null, null));
   }
 
-  private void describe(EnsembleState state, Machine machine, ObjectNode view) {
-    view.put("name", machine.name())
-        .put("address", machine.address())
-        .put("zone", machine.zone())
-        .put("role", state.leads(machine) ? "leader" : state.votes(machine) ? "voter" : "observer")
-        .put("running", state.runs(machine))
-        .put("witness", machine.witness())
-        .put("hasServer", hasServer(machine))
-        .put("leaving", machine.leaving());
-    state
-        .catchUpOf(machine)
-        .ifPresent(
-            progress ->
-                view.putObject("catchUp")
-                    .put("percent", progress.percent())
-                    .put("sentBytes", progress.sentBytes())
-                    .put("totalBytes", progress.totalBytes())
-                    .put("stalled", progress.isStalled()));
-    state.costOfRemoving(machine).ifPresent(cost -> view.put("removalCost", cost));
-    if (state.votes(machine) && state.runs(machine) && state.spareVoters() == 0) {
-      view.put(
-          "stopCost",
-          "ZooKeeper needs machine %s: while that is off, logins, failovers and changes wait"
-              .formatted(machine.name()));
-    }
+  private EnsembleView view(EnsembleState state) {
+    return new EnsembleView(
+        true,
+        state.roster().machines().stream().map(each -> view(state, each)).toList(),
+        state.spareVoters(),
+        state.summary(),
+        state.problem(Set.of()).orElse(null));
+  }
+
+  private EnsembleView.Machine view(EnsembleState state, Machine machine) {
     MemberStatus presence = state.running().get(machine.number());
-    if (presence != null) {
-      view.put("certificateEnd", Instant.ofEpochMilli(presence.certificateEndMillis()).toString());
+    return new EnsembleView.Machine(
+        machine.name(),
+        machine.address(),
+        machine.zone(),
+        OpenEnum.of(role(state, machine)),
+        state.runs(machine),
+        machine.witness(),
+        hasServer(machine),
+        machine.leaving(),
+        state.catchUpOf(machine).map(EnsembleResource::view).orElse(null),
+        state.costOfRemoving(machine).orElse(null),
+        stopCost(state, machine),
+        presence == null ? null : Instant.ofEpochMilli(presence.certificateEndMillis()));
+  }
+
+  private static EnsembleView.CatchUp view(CatchUp progress) {
+    return new EnsembleView.CatchUp(
+        progress.percent(), progress.sentBytes(), progress.totalBytes(), progress.isStalled());
+  }
+
+  private static EnsembleView.Role role(EnsembleState state, Machine machine) {
+    if (state.leads(machine)) {
+      return EnsembleView.Role.LEADER;
     }
+    return state.votes(machine) ? EnsembleView.Role.VOTER : EnsembleView.Role.OBSERVER;
+  }
+
+  private static @Nullable String stopCost(EnsembleState state, Machine machine) {
+    return state.votes(machine) && state.runs(machine) && state.spareVoters() == 0
+        ? "ZooKeeper needs machine %s: while that is off, logins, failovers and changes wait"
+            .formatted(machine.name())
+        : null;
   }
 
   private boolean hasServer(Machine machine) {

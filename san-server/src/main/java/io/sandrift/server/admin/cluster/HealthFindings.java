@@ -1,9 +1,9 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.cluster.ClusterStatusView.Health;
 import io.sandrift.volume.dashboard.Manual;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -91,30 +91,41 @@ final class HealthFindings {
   }
 
   /**
-   * @param byVolume the live check's problems, with a line for each volume
    * @param isFailing whether some data can't be reached or written
    */
-  void addTo(ObjectNode answer, List<String> byVolume, boolean isFailing) {
-    List<String> all = summaries(true);
-    answer.put("health", isFailing ? "failing" : all.isEmpty() ? "ok" : "degraded");
-    Stream.concat(byVolume.stream(), all.stream().filter(each -> !causes.contains(each)))
-        .forEach(answer.putArray("problems")::add);
-    all.forEach(answer.putArray("causes")::add);
-    summaries(false).forEach(answer.putArray("warnings")::add);
-    ArrayNode views = answer.putArray("findings");
-    for (Entry entry : entries.values()) {
-      ObjectNode view =
-          views
-              .addObject()
-              .put("level", entry.isProblem() ? "problem" : "warning")
-              .put("summary", entry.summary());
-      Alert alert = entry.alert();
-      if (alert != null) {
-        view.put("alert", alert.name())
-            .put("procedure", Manual.procedure(alert.name()))
-            .put("since", Instant.ofEpochMilli(alert.sinceMillis()).toString());
-      }
+  Health health(boolean isFailing) {
+    if (isFailing) {
+      return Health.FAILING;
     }
+    return summaries(true).isEmpty() ? Health.OK : Health.DEGRADED;
+  }
+
+  /**
+   * @param byVolume the live check's problems, with a line for each volume
+   */
+  ClusterStatusView.Diagnosis diagnosis(List<String> byVolume) {
+    List<String> all = summaries(true);
+    List<String> problems =
+        Stream.concat(byVolume.stream(), all.stream().filter(each -> !causes.contains(each)))
+            .toList();
+    return new ClusterStatusView.Diagnosis(
+        problems,
+        all,
+        summaries(false),
+        entries.values().stream().map(HealthFindings::view).toList());
+  }
+
+  private static ClusterStatusView.Finding view(Entry entry) {
+    Alert alert = entry.alert();
+    return new ClusterStatusView.Finding(
+        entry.isProblem() ? "problem" : "warning",
+        entry.summary(),
+        alert == null
+            ? null
+            : new ClusterStatusView.OpenAlert(
+                alert.name(),
+                Manual.procedure(alert.name()),
+                Instant.ofEpochMilli(alert.sinceMillis())));
   }
 
   private List<String> summaries(boolean ofProblems) {

@@ -8,7 +8,11 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.cluster.ServerHealthView;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * Replaces the normal admin API while a server waits for the catalog (the cluster's metadata in
@@ -68,19 +72,17 @@ public final class OutdatedCatalogResource implements AdminResource {
     return view;
   }
 
-  private ObjectNode cluster() {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("health", "failing")
-            .put("awaitsRecovery", true)
-            .put("answeredBy", self.value());
-    view.putArray("problems").add(problem);
-    view.putArray("warnings");
-    view.putArray("notes");
-    view.putObject("zookeeper").put("connect", zookeeper).put("connected", true);
-    view.putArray("servers").addObject().put("id", self.value()).put("health", "failed");
-    return view;
+  private ClusterStatusView cluster() {
+    return new ClusterStatusView(
+        OpenEnum.of(ClusterStatusView.Health.FAILING),
+        true,
+        self.value(),
+        null,
+        new ClusterStatusView.ZooKeeper(zookeeper, true, null, null),
+        List.of(ServerHealthView.failed(self.value())),
+        List.of(),
+        null,
+        new ClusterStatusView.Diagnosis(List.of(problem), null, List.of(), null));
   }
 
   private ObjectNode alerts() {

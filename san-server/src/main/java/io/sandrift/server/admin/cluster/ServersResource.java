@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.ServerLoad;
@@ -15,22 +13,26 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.AddressUsersView;
+import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/servers}: lists the cluster's servers, and drains them, puts them into
@@ -78,13 +80,12 @@ public final class ServersResource implements AdminResource {
 
   private void list(Exchange exchange) {
     Map<ServerId, Integer> sessions = DistributionCalls.answerTo(distribution.lists().counts());
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    var servers = view.putArray("servers");
+    List<ServerView> servers = new ArrayList<>();
     status.members().forEach(member -> servers.add(view(member, sessions)));
     distribution.maintenance().ends().keySet().stream()
         .filter(gone::isGone)
         .forEach(server -> servers.add(goneView(server)));
-    exchange.answer(view);
+    exchange.answer(new ServerList(servers));
   }
 
   private void show(Exchange exchange) {
@@ -189,10 +190,7 @@ public final class ServersResource implements AdminResource {
 
   private void addressUsers(Exchange exchange) {
     AddressUsers users = addressUsers.apply(known(exchange));
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    users.warnings().forEach(view.putArray("warnings")::add);
-    users.notes().forEach(view.putArray("notes")::add);
-    exchange.answer(view);
+    exchange.answer(new AddressUsersView(users.warnings(), users.notes()));
   }
 
   static String path(ServerId server) {
@@ -236,7 +234,7 @@ public final class ServersResource implements AdminResource {
    * Describes a server from partition maps that are confirmed to be current, because callers use
    * the answer to decide whether to stop it.
    */
-  private ObjectNode confirmedView(ServerId server, int mostNames) {
+  private ServerView confirmedView(ServerId server, int mostNames) {
     RedundancyQuery.Poll survey = redundancies.poll();
     Optional<String> staleReason = survey.staleReason();
     if (staleReason.isPresent()) {
@@ -248,19 +246,19 @@ public final class ServersResource implements AdminResource {
     return view(server, survey, mostNames);
   }
 
-  private ObjectNode view(ServerId server, int mostNames) {
+  private ServerView view(ServerId server, int mostNames) {
     redundancies.catchUp();
     return view(server, redundancies.poll(), mostNames);
   }
 
   /** One server, with the volumes that would suffer from its stop. */
-  private ObjectNode view(ServerId server, RedundancyQuery.Poll survey, int mostNames) {
+  private ServerView view(ServerId server, RedundancyQuery.Poll survey, int mostNames) {
     Optional<Member> member =
         status.members().stream().filter(each -> each.id().equals(server)).findFirst();
     if (member.isEmpty()) {
       return goneView(server);
     }
-    ObjectNode view = view(member.get(), DistributionCalls.answerTo(distribution.lists().counts()));
+    ServerView view = view(member.get(), DistributionCalls.answerTo(distribution.lists().counts()));
     List<Redundancy> volumes = survey.all();
     Map<Redundancy.Loss, List<VolumeName>> losses =
         volumes.stream()
@@ -270,55 +268,65 @@ public final class ServersResource implements AdminResource {
                     Collectors.mapping(each -> each.volume().name(), Collectors.toList())));
     List<VolumeName> lost = losses.getOrDefault(Redundancy.Loss.DATA_UNREACHABLE, List.of());
     List<VolumeName> waiting = losses.getOrDefault(Redundancy.Loss.WRITES_WAIT, List.of());
-    view.put("onlyCopyOfCount", lost.size()).set("onlyCopyOf", Views.names(lost, mostNames));
-    view.put("neededForWritesOfCount", waiting.size())
-        .set("neededForWritesOf", Views.names(waiting, mostNames));
+
     Set<ServerId> drained =
         gone.running().stream()
             .filter(each -> !each.equals(server) && distribution.isDraining(each))
             .collect(Collectors.toSet());
     List<VolumeName> shared = Redundancy.names(volumes, each -> each.needsBeside(server, drained));
-    if (!shared.isEmpty()) {
-      view.put(
-          "jointStopCost",
-          "if %s stops together with the drained %s, hosts wait for %s"
-              .formatted(server, Words.listed(drained), Words.listed(shared)));
-    }
-    return view;
+    String jointStopCost =
+        shared.isEmpty()
+            ? null
+            : "if %s stops together with the drained %s, hosts wait for %s"
+                .formatted(server, Words.listed(drained), Words.listed(shared));
+    return view.with(
+        new ServerView.StopImpact(
+            lost.size(),
+            names(lost, mostNames),
+            waiting.size(),
+            names(waiting, mostNames),
+            jointStopCost));
   }
 
-  private ObjectNode goneView(ServerId server) {
-    return withMaintenance(
-        server,
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("id", server.value())
-            .put("state", "gone")
-            .put("draining", distribution.isDraining(server))
-            .put("sessions", 0));
+  private static List<String> names(List<VolumeName> volumes, int maxNames) {
+    return volumes.stream().limit(maxNames).map(VolumeName::value).toList();
   }
 
-  private ObjectNode withMaintenance(ServerId server, ObjectNode view) {
-    redundancies
-        .maintenanceUntil(server)
-        .ifPresent(until -> view.put("maintenanceUntil", until.toString()));
-    return view;
+  private ServerView goneView(ServerId server) {
+    return ServerView.down(
+        server.value(),
+        distribution.isDraining(server),
+        redundancies.maintenanceUntil(server).orElse(null));
   }
 
-  private ObjectNode view(Member member, Map<ServerId, Integer> sessions) {
+  private ServerView view(Member member, Map<ServerId, Integer> sessions) {
     ServerId id = member.id();
     ServerLoad load = distribution.load().find(id);
-    ObjectNode view = JsonNodeFactory.instance.objectNode().put("id", id.value());
-    member.portals().forEach(view.putArray("portals")::add);
-    view.put("admin", member.admin())
-        .put("state", load == null ? "starting" : load.liveness().name().toLowerCase(Locale.ROOT))
-        .put("draining", distribution.isDraining(id))
-        .put("sessions", sessions.getOrDefault(id, 0))
-        .put("pressure", load == null ? 0 : load.pressure().value())
-        .put(
-            "master",
-            distribution.master().map(master -> master.getKey().equals(id)).orElse(false));
-    member.services().stream().sorted().forEach(view.putArray("serviceClasses")::add);
-    return withMaintenance(id, view);
+    ServerView.Balancing balancing =
+        new ServerView.Balancing(
+            load == null ? 0 : load.pressure().value(),
+            distribution.master().map(master -> master.getKey().equals(id)).orElse(false),
+            member.services().stream().sorted().toList());
+    return new ServerView(
+        id.value(),
+        member.portals(),
+        member.admin(),
+        OpenEnum.of(state(load)),
+        distribution.isDraining(id),
+        sessions.getOrDefault(id, 0),
+        balancing,
+        redundancies.maintenanceUntil(id).orElse(null),
+        null);
+  }
+
+  private static ServerView.State state(@Nullable ServerLoad load) {
+    if (load == null) {
+      return ServerView.State.STARTING;
+    }
+    return switch (load.liveness()) {
+      case ALIVE -> ServerView.State.ALIVE;
+      case SUSPECT -> ServerView.State.SUSPECT;
+      case DEAD -> ServerView.State.DEAD;
+    };
   }
 }

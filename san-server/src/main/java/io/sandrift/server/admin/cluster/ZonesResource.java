@@ -1,8 +1,6 @@
 package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.json.Json;
@@ -14,11 +12,11 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.admin.query.ZoneQuery;
 import io.sandrift.server.net.zone.Subnet;
 import io.sandrift.server.net.zone.ZoneSettings;
 import io.sandrift.server.net.zone.Zones;
+import io.sandrift.volume.api.cluster.ZoneList;
 import io.sandrift.volume.text.Words;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,22 +57,28 @@ public final class ZonesResource implements AdminResource {
 
   private void show(Exchange exchange) {
     Optional<EnsembleState> ensemble = ensemble();
-    ObjectNode answer = JsonNodeFactory.instance.objectNode().put(PREFERRED, zones.preferred());
-    ArrayNode views = answer.putArray("zones");
-    for (ZoneQuery.Zone zone : query.all(ensemble)) {
-      ObjectNode view = views.addObject().put("name", zone.name());
-      view.set("servers", Views.names(zone.servers()));
-      ensemble.ifPresent(known -> view.put("votes", zone.votes()));
-      view.put("freeBytes", zone.servers().stream().mapToLong(freeBytes).sum());
-      view.set(HOSTS, Views.names(zones.settings().hosts().getOrDefault(zone.name(), List.of())));
-      view.put("mayFail", zone.risks().isEmpty()).set("risks", Views.names(zone.risks()));
-    }
-    ArrayNode notes = answer.putArray("notes");
-    if (ensemble.isEmpty() && !views.isEmpty()) {
-      notes.add(
-          "Sandrift doesn't run this ZooKeeper; check that a majority of it outlasts each zone");
-    }
-    exchange.answer(answer);
+    String preferred = zones.preferred();
+    List<ZoneList.Zone> views =
+        query.all(ensemble).stream().map(zone -> view(zone, ensemble.isPresent())).toList();
+    List<String> notes =
+        ensemble.isEmpty() && !views.isEmpty()
+            ? List.of(
+                "Sandrift doesn't run this ZooKeeper; check that a majority of it outlasts each zone")
+            : List.of();
+    exchange.answer(new ZoneList(preferred, views, notes));
+  }
+
+  private ZoneList.Zone view(ZoneQuery.Zone zone, boolean areVotesKnown) {
+    return new ZoneList.Zone(
+        zone.name(),
+        zone.servers().stream().map(ServerId::value).toList(),
+        areVotesKnown ? zone.votes() : null,
+        zone.servers().stream().mapToLong(freeBytes).sum(),
+        zones.settings().hosts().getOrDefault(zone.name(), List.of()).stream()
+            .map(Object::toString)
+            .toList(),
+        zone.risks().isEmpty(),
+        zone.risks());
   }
 
   private void set(Exchange exchange) {

@@ -3,7 +3,6 @@ package io.sandrift.server.admin.query;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.volume.catalog.Labels;
@@ -142,29 +141,5 @@ public final class Views {
     ArrayNode names = JSON.arrayNode();
     named.forEach(each -> names.add(each.toString()));
     return names;
-  }
-
-  public static ObjectNode server(ServerStatus status) {
-    ObjectNode view = member(status.self());
-    ServerStatus.StoreSpace store = status.store();
-    view.putObject("store")
-        .put("capacityBytes", store.capacityBytes())
-        .put("allocatedBytes", store.allocatedBytes());
-    List<Member> members = status.members();
-    var list = view.putArray("members");
-    members.forEach(member -> list.add(member(member)));
-    return view;
-  }
-
-  public static ObjectNode member(Member member) {
-    ObjectNode view = JSON.objectNode().put("id", member.id().value());
-    member.portals().forEach(view.putArray("portals")::add);
-    if (!member.zone().isEmpty()) {
-      view.put("zone", member.zone());
-    }
-    return view.put("peer", member.peer())
-        .put("admin", member.admin())
-        .put("version", member.version())
-        .put("started", member.started().toString());
   }
 }

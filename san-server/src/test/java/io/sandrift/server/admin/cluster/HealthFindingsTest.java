@@ -3,10 +3,9 @@ package io.sandrift.server.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.volume.api.AnswerJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -87,14 +86,14 @@ class HealthFindingsTest {
 
   private static JsonNode status(
       List<String> causes, Set<String> gone, DeadDisks disks, AlertType open) {
-    ObjectNode answer = Json.MAPPER.createObjectNode();
-    new HealthFindings(
+    HealthFindings findings =
+        new HealthFindings(
             causes,
             gone,
             disks,
             List.of(),
-            List.of(Alert.since(Instant.EPOCH, open, "b", "trouble")))
-        .addTo(answer, causes, false);
-    return answer;
+            List.of(Alert.since(Instant.EPOCH, open, "b", "trouble")));
+    return AnswerJson.write(findings.diagnosis(causes))
+        .put("health", findings.health(false).toString());
   }
 }

@@ -1,9 +1,12 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
+import io.sandrift.volume.cli.Cells;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.ControlCharacters;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -23,46 +26,47 @@ final class ClusterMembersCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode ensemble = shared.connect().get(PATH);
-    shared.print(ensemble, () -> table(ensemble));
+    Answer<EnsembleView> answer = shared.connect().get(PATH, EnsembleView.class);
+    shared.print(answer, ClusterMembersCommand::table);
     if (shared.isTable()) {
+      EnsembleView ensemble = answer.value();
       String words =
-          ensemble.path("managed").asBoolean()
-              ? ensemble.path("problem").asText(ensemble.path("summary").asText())
+          ensemble.managed()
+              ? Objects.requireNonNullElse(
+                  ensemble.problem(), Objects.toString(ensemble.summary(), ""))
               : "This cluster's ZooKeeper is embedded or external; 'sandrift cluster init' didn't start it.";
       shared.out().println("\n" + ControlCharacters.escapeLine(words));
       shared.out().flush();
     }
   }
 
-  private static String state(JsonNode machine) {
-    if (machine.path("leaving").asBoolean()) {
+  private static String state(EnsembleView.Machine machine) {
+    if (machine.leaving()) {
       return "leaving";
     }
-    JsonNode catchUp = machine.path("catchUp");
-    if (catchUp.isObject()) {
-      return (catchUp.path("stalled").asBoolean() ? "stalled at " : "catching up, ")
-          + catchUp.path("percent").asInt()
-          + "%";
+    EnsembleView.CatchUp catchUp = machine.catchUp();
+    if (catchUp != null) {
+      return (catchUp.stalled() ? "stalled at " : "catching up, ") + catchUp.percent() + "%";
     }
-    return machine.path("running").asBoolean() ? "up" : "down";
+    return machine.running() ? "up" : "down";
   }
 
-  private static TextTable table(JsonNode ensemble) {
+  private static TextTable table(EnsembleView ensemble) {
+
     TextTable table =
         TextTable.headed(
             "MACHINE", "ADDRESS", "KIND", "ROLE", "STATE", "ZONE", "CERTIFICATE UNTIL");
-    for (JsonNode machine : ensemble.path("machines")) {
-      String zone = machine.path("zone").asText();
+    for (EnsembleView.Machine machine : ensemble.machines()) {
       table.row(
-          machine.path("name").asText(),
-          machine.path("address").asText(),
-          machine.path("witness").asBoolean() ? "witness" : "server",
-          machine.path("role").asText(),
+          machine.name(),
+          machine.address(),
+          machine.witness() ? "witness" : "server",
+          machine.role().text(),
           state(machine),
-          zone.isEmpty() ? "-" : zone,
-          machine.path("certificateEnd").asText("-"));
+          machine.zone().isEmpty() ? "-" : machine.zone(),
+          Cells.orDash(machine.certificateEnd()));
     }
+
     return table;
   }
 }

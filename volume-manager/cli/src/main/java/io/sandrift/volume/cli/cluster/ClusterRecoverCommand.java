@@ -1,10 +1,16 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.CatalogRecoveryView;
+import io.sandrift.volume.api.cluster.CatalogRecoveryView.CatalogState;
+import io.sandrift.volume.api.cluster.CatalogRecoveryView.Server;
+import io.sandrift.volume.api.cluster.CatalogRecoveryView.Volume;
+import io.sandrift.volume.api.cluster.CatalogRecoveryView.VolumeState;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
@@ -16,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -78,19 +85,20 @@ public final class ClusterRecoverCommand implements Runnable {
 
   /** Shows or does the recovery through that server. */
   public void recover(AdminClient client) {
-    JsonNode preview =
+    Answer<CatalogRecoveryView> answer =
         client.get(
-            PATH + (off.isEmpty() ? "" : "?isOff=" + ApiPaths.encoded(String.join(",", off))));
-    boolean mayLoseData = preview.path("mayLoseData").asBoolean();
-    shared.print(preview, () -> table(preview));
-    if (!preview.has("reason")) {
+            PATH + (off.isEmpty() ? "" : "?isOff=" + ApiPaths.encoded(String.join(",", off))),
+            CatalogRecoveryView.class);
+    CatalogRecoveryView preview = answer.value();
+    boolean mayLoseData = preview.mayLoseData();
+    shared.print(answer, ClusterRecoverCommand::table);
+    if (preview.reason() == null) {
       shared.note("The catalog is current; there is nothing to recover.");
       return;
     }
-    shared.note(preview.path("reason").asText() + ".");
-    if (preview.has("obstacle")) {
-      throw new CommandFailure(
-          ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
+    shared.note(preview.reason() + ".");
+    if (preview.obstacle() != null) {
+      throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.obstacle()));
     }
     if (!consent.isGiven()) {
       shared.note(
@@ -101,38 +109,44 @@ public final class ClusterRecoverCommand implements Runnable {
     if (mayLoseData && !acceptsLoss) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          (preview.path("volumes").findValuesAsText("state").contains("conflict")
+          (preview.volumes().stream().anyMatch(each -> each.state().is(VolumeState.CONFLICT))
                   ? "volumes would lose changes"
                   : "it can't be checked whether volumes lose data")
               + ", so nothing was changed; to continue, repeat with --accept-loss");
     }
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss);
     off.forEach(request.putArray("isOff")::add);
-    JsonNode done = client.post(PATH, request);
+    CatalogRecoveryView done = client.post(PATH, request, CatalogRecoveryView.class).value();
     shared.note(
-        done.path("catalog").asText().equals("outdated")
+        done.catalog().is(CatalogState.OUTDATED)
             ? "Recovered "
-                + Words.counted(done.path("volumes").size(), "volume")
+                + Words.counted(done.volumes().size(), "volume")
                 + ". The servers now start by themselves; see 'sandrift cluster status'."
             : "No volume waits for these servers any more.");
   }
 
-  private static TextTable table(JsonNode preview) {
+  private static TextTable table(CatalogRecoveryView preview) {
     TextTable table = TextTable.headed("KIND", "STATE", "COUNT", "NAMES", "MEANING");
-    boolean isRebuild = preview.path("catalog").asText().equals("outdated");
-    addRows(table, "server", preview.path("servers"), "id", isRebuild);
-    addRows(table, "volume", preview.path("volumes"), "name", isRebuild);
+    boolean isRebuild = preview.catalog().is(CatalogState.OUTDATED);
+    addRows(table, "server", byState(preview.servers(), Server::state, Server::id), isRebuild);
+    addRows(table, "volume", byState(preview.volumes(), Volume::state, Volume::name), isRebuild);
     return table;
   }
 
-  private static void addRows(
-      TextTable table, String kind, JsonNode all, String key, boolean isRebuild) {
+  private static <T> Map<String, List<String>> byState(
+      List<T> all, Function<T, OpenEnum<?>> state, Function<T, String> name) {
     Map<String, List<String>> byState = new TreeMap<>();
-    all.forEach(
-        each ->
-            byState
-                .computeIfAbsent(each.path("state").asText(), state -> new ArrayList<>())
-                .add(each.path(key).asText()));
+    for (T each : all) {
+      byState
+          .computeIfAbsent(state.apply(each).text(), first -> new ArrayList<>())
+          .add(name.apply(each));
+    }
+    return byState;
+  }
+
+  private static void addRows(
+      TextTable table, String kind, Map<String, List<String>> byState, boolean isRebuild) {
+
     byState.forEach(
         (state, names) ->
             table.row(

@@ -1,10 +1,12 @@
 package io.sandrift.volume.cli.cluster;
 
-import static io.sandrift.volume.cli.Cells.joined;
-import static io.sandrift.volume.cli.Cells.sizeIfKnown;
-
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.cluster.Registration;
+import io.sandrift.volume.api.cluster.ServerHealthView;
+import io.sandrift.volume.api.cluster.ServerHealthView.Usage;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
+import io.sandrift.volume.cli.Cells;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.LineWrapper;
@@ -14,6 +16,9 @@ import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,18 +55,19 @@ public final class ClusterStatusCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode cluster = shared.connect().get("/v1/cluster");
+    Answer<ClusterStatusView> answer = shared.connect().get("/v1/cluster", ClusterStatusView.class);
+    ClusterStatusView cluster = answer.value();
     if (shared.isTable()) {
       printHealth(cluster);
     }
-    shared.print(cluster, () -> servers(cluster));
-    if (check && !cluster.path("health").asText().equals("ok")) {
-      throw new CommandFailure(
-          ExitCode.FAILURE, "the cluster is " + cluster.path("health").asText());
+    shared.print(answer, ClusterStatusCommand::servers);
+    if (check && !cluster.health().is(ClusterStatusView.Health.OK)) {
+      throw new CommandFailure(ExitCode.FAILURE, "the cluster is " + cluster.health());
     }
   }
 
-  private void printHealth(JsonNode cluster) {
+  private void printHealth(ClusterStatusView cluster) {
+
     PrintWriter out = shared.out();
     // Scripts search for whole sentences, so these are wrapped only at a terminal.
     int width = Terminal.console().isPresent() ? TextTable.MAX_WIDTH : Integer.MAX_VALUE;
@@ -75,21 +81,23 @@ public final class ClusterStatusCommand implements Runnable {
    *
    * @param isByVolume whether each volume gets a line, and not each cause
    */
-  static List<String> health(JsonNode cluster, boolean isByVolume) {
+  static List<String> health(ClusterStatusView cluster, boolean isByVolume) {
     List<String> lines = new ArrayList<>();
-    lines.add("Health: " + cluster.path("health").asText());
-    cluster
-        .path(isByVolume || !cluster.has("causes") ? "problems" : "causes")
-        .forEach(problem -> lines.add("  - " + problem.asText()));
-    cluster.path("warnings").forEach(warning -> lines.add("Warning: " + warning.asText()));
-    if (cluster.has("volumes")) {
-      lines.add("Volumes: " + counts(cluster.path("volumes")));
+    lines.add("Health: " + cluster.health());
+    ClusterStatusView.Diagnosis diagnosis = cluster.diagnosis();
+    List<String> problems =
+        isByVolume || diagnosis.causes() == null ? diagnosis.problems() : diagnosis.causes();
+    problems.forEach(problem -> lines.add("  - " + problem));
+    diagnosis.warnings().forEach(warning -> lines.add("Warning: " + warning));
+    if (cluster.redundancy() != null) {
+      lines.add("Volumes: " + counts(cluster.redundancy().volumes()));
     }
-    cluster.path("notes").forEach(note -> lines.add("  - " + note.asText()));
+    cluster.notes().forEach(note -> lines.add("  - " + note));
+
     return lines.stream().map(ControlCharacters::escapeLine).toList();
   }
 
-  static TextTable servers(JsonNode cluster) {
+  static TextTable servers(ClusterStatusView cluster) {
     TextTable table =
         TextTable.headed(
                 "SERVER",
@@ -103,55 +111,51 @@ public final class ClusterStatusCommand implements Runnable {
                 "ZONE",
                 "ROLES")
             .onlyIfWide("PORTALS", "ADMIN", "ZONE");
-    for (JsonNode server : cluster.path("servers")) {
+    for (ServerHealthView server : cluster.servers()) {
+      Optional<Usage> usage = Optional.ofNullable(server.usage());
+      Optional<Registration> registration = Optional.ofNullable(server.registration());
       table.row(
-          server.path("id").asText(),
+          server.id(),
           state(server),
-          server.path("sessions").asText("-"),
-          sizeIfKnown(server, "allocatedBytes"),
-          sizeIfKnown(server, "capacityBytes"),
-          server.path("version").asText("-"),
-          joined(server.path("portals"), ","),
-          server.path("admin").asText("-"),
-          server.path("zone").asText("-"),
-          roles(server));
+          usage.map(its -> Integer.toString(its.sessions())).orElse("-"),
+          usage.map(its -> Cells.size(its.allocatedBytes())).orElse("-"),
+          usage.map(its -> Cells.size(its.capacityBytes())).orElse("-"),
+          registration.map(Registration::version).orElse("-"),
+          registration.map(its -> Cells.joined(its.portals(), ",")).orElse("-"),
+          registration.map(Registration::admin).orElse("-"),
+          registration.map(Registration::zone).orElse("-"),
+          Cells.joined(
+              roles(server).stream().filter(role -> !role.equals(DRAINING)).toList(), ","));
     }
     return table;
   }
 
   /** The API's {@code health} is about the server's process, and says nothing of single disks. */
-  private static String state(JsonNode server) {
-    String health = ServerState.inWords(server.path("health"));
-    if (!health.equals("ok")) {
-      return health;
+  private static String state(ServerHealthView server) {
+    if (!server.health().is(ServerHealthView.Health.OK)) {
+      return ServerState.inWords(server.health());
     }
-    if (!server.path("deadDisks").isEmpty()) {
+    Usage usage = server.usage();
+    if (usage != null && usage.deadDisks() != null && !usage.deadDisks().isEmpty()) {
       return "degraded";
     }
-    if (server.has("maintenanceUntil")) {
+    if (server.maintenanceUntil() != null) {
       return "maintenance";
     }
-    if (server.path("roles").valueStream().map(JsonNode::asText).anyMatch(DRAINING::equals)) {
-      return server.path("sessions").asInt() == 0 ? "drained" : DRAINING;
+    if (roles(server).contains(DRAINING)) {
+      return usage == null || usage.sessions() == 0 ? "drained" : DRAINING;
     }
-    return health;
+    return server.health().text();
   }
 
-  private static String roles(JsonNode server) {
-    StringJoiner roles = new StringJoiner(",").setEmptyValue("-");
-    server
-        .path("roles")
-        .valueStream()
-        .map(JsonNode::asText)
-        .filter(role -> !role.equals(DRAINING))
-        .forEach(roles::add);
-    return roles.toString();
+  private static List<String> roles(ServerHealthView server) {
+    return Objects.requireNonNullElse(server.roles(), List.of());
   }
 
   /** {@code 1 degraded, 12 whole}. */
-  private static String counts(JsonNode byState) {
+  private static String counts(Map<String, List<String>> byState) {
     StringJoiner counts = new StringJoiner(", ").setEmptyValue("none");
-    for (var state : byState.properties()) {
+    for (var state : byState.entrySet()) {
       if (!state.getValue().isEmpty()) {
         counts.add(state.getValue().size() + " " + state.getKey());
       }

@@ -3,12 +3,14 @@ package io.sandrift.volume.cli.cluster;
 import static io.sandrift.volume.cli.Cells.joined;
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.cluster.ZoneList;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
+import io.sandrift.volume.cli.Cells;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
@@ -66,16 +68,20 @@ final class ClusterZonesCommand implements Runnable {
     }
     hosts.forEach(each -> addSubnets(each, change));
     AdminClient server = shared.connect();
-    JsonNode zones = change.isEmpty() ? server.get(PATH) : server.put(PATH, change);
-    shared.print(zones, () -> table(zones));
+    Answer<ZoneList> answer =
+        change.isEmpty()
+            ? server.get(PATH, ZoneList.class)
+            : server.put(PATH, change, ZoneList.class);
+    shared.print(answer, ClusterZonesCommand::table);
     if (shared.isTable()) {
-      if (zones.path("zones").isEmpty()) {
+      ZoneList zones = answer.value();
+      if (zones.zones().isEmpty()) {
+
         shared.out().println("No machine names a zone; see --zone, and the setting server.zone.");
       }
       zones
-          .path("notes")
-          .forEach(
-              note -> shared.out().println("note: " + ControlCharacters.escapeLine(note.asText())));
+          .notes()
+          .forEach(note -> shared.out().println("note: " + ControlCharacters.escapeLine(note)));
       shared.out().flush();
     }
   }
@@ -92,18 +98,18 @@ final class ClusterZonesCommand implements Runnable {
         .forEach(subnets::add);
   }
 
-  private static TextTable table(JsonNode zones) {
+  private static TextTable table(ZoneList zones) {
     TextTable table = TextTable.headed("ZONE", "SERVERS", "VOTES", "FREE", "HOSTS", "MAY FAIL");
-    for (JsonNode zone : zones.path("zones")) {
-      String name = zone.path("name").asText();
+    for (ZoneList.Zone zone : zones.zones()) {
       table.row(
-          name + (name.equals(zones.path("preferred").asText()) ? " (preferred)" : ""),
-          joined(zone.path("servers"), " "),
-          zone.path("votes").asText("-"),
-          zone.path("servers").isEmpty() ? "-" : size(zone, "freeBytes"),
-          joined(zone.path("hosts"), " "),
-          zone.path("mayFail").asBoolean() ? "yes" : "no: " + joined(zone.path("risks"), "; "));
+          zone.name() + (zone.name().equals(zones.preferred()) ? " (preferred)" : ""),
+          joined(zone.servers(), " "),
+          Cells.orDash(zone.votes()),
+          zone.servers().isEmpty() ? "-" : size(zone.freeBytes()),
+          joined(zone.hosts(), " "),
+          zone.mayFail() ? "yes" : "no: " + joined(zone.risks(), "; "));
     }
+
     return table;
   }
 }

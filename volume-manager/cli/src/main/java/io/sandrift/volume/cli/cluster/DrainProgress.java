@@ -1,9 +1,12 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.cluster.EnsembleView;
+import io.sandrift.volume.api.cluster.ServerView;
+import io.sandrift.volume.api.repartition.PlanRunView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -54,17 +57,18 @@ final class DrainProgress {
    *
    * @param begun the server, as the request that began the drain has returned it
    */
-  JsonNode follow(AdminClient client, JsonNode begun, PrintWriter report, PrintWriter err) {
-    server = begun.path("id").asText();
+  Answer<ServerView> follow(
+      AdminClient client, Answer<ServerView> begun, PrintWriter report, PrintWriter err) {
+    server = begun.value().id();
     out = report;
     String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
-    JsonNode drained = awaitSessions(client, path, begun);
-    printStopImpact(drained);
+    Answer<ServerView> drained = awaitSessions(client, path, begun);
+    printStopImpact(drained.value());
     new MachineRemoval(client, server)
         .find()
-        .map(machine -> machine.path("stopCost").textValue())
+        .map(EnsembleView.Machine::stopCost)
         .ifPresent(this::printLine);
-    JsonNode volumes = drained.path("onlyCopyOf");
+    List<String> volumes = drained.value().onlyCopyOf();
     if (volumes.isEmpty()) {
       return drained;
     }
@@ -72,25 +76,28 @@ final class DrainProgress {
       printLine("'sandrift server drain " + server + " --move-data' moves them to other servers");
       return drained;
     }
-    ObjectNode plan = JsonNodeFactory.instance.objectNode().set("volumes", volumes);
+    ObjectNode plan = JsonNodeFactory.instance.objectNode();
+    volumes.forEach(plan.putArray("volumes")::add);
     plan.putArray("remove").add(server);
-    long id = client.post(RepartitionCommand.PLANS, plan).path("id").asLong();
+    long id = client.post(RepartitionCommand.PLANS, plan, PlanRunView.class).value().id();
     printLine("plan " + id + " moves them; 'sandrift repartition status' shows it");
     if (!isImpatient) {
       new OperationWatch(client, err).untilDone("/v1/operations/repartition-" + id);
-      drained = client.get(path);
+      drained = client.get(path, ServerView.class);
       // The last copies leave the maps a moment after the plan has ended.
-      for (int poll = 0; poll < POLLS_AFTER_PLAN && !drained.path("onlyCopyOf").isEmpty(); poll++) {
+      for (int poll = 0;
+          poll < POLLS_AFTER_PLAN && !drained.value().onlyCopyOf().isEmpty();
+          poll++) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
-        drained = client.get(path);
+        drained = client.get(path, ServerView.class);
       }
-      printStopImpact(drained);
+      printStopImpact(drained.value());
     }
     return drained;
   }
 
   /** Keeps a script from stopping a server that hosts depend on, unless it has accepted that. */
-  void requireUnneeded(JsonNode drained) {
+  void requireUnneeded(ServerView drained) {
     if (!isImpatient
         && !Objects.equals(movesData, false)
         && !StopCheck.costsToVolumes(drained).isEmpty()) {
@@ -109,12 +116,12 @@ final class DrainProgress {
         && Terminal.user().filter(user -> user.test("Move them to other servers now?")).isPresent();
   }
 
-  private void printStopImpact(JsonNode drained) {
+  private void printStopImpact(ServerView drained) {
     List<String> costs = StopCheck.costsToVolumes(drained);
     costs.forEach(this::printLine);
-    if (drained.has("jointStopCost")) {
-      printLine(drained.path("jointStopCost").asText());
-    } else if (costs.isEmpty() && drained.has("onlyCopyOf")) {
+    if (drained.jointStopCost() != null) {
+      printLine(drained.jointStopCost());
+    } else if (costs.isEmpty() && drained.stopImpact() != null) {
       printLine("no volume depends on " + server + ": its stop takes no data away");
     }
   }
@@ -125,12 +132,13 @@ final class DrainProgress {
   }
 
   /** Returns the server as it was last seen. */
-  private JsonNode awaitSessions(AdminClient client, String path, JsonNode first) {
-    JsonNode answer = first;
+  private Answer<ServerView> awaitSessions(
+      AdminClient client, String path, Answer<ServerView> first) {
+    Answer<ServerView> answer = first;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
     long before = -1;
     while (true) {
-      long left = answer.path("sessions").asLong();
+      long left = answer.value().sessions();
       if (left != before) {
         printLine(
             left == 0
@@ -151,7 +159,7 @@ final class DrainProgress {
         Thread.currentThread().interrupt();
         return answer;
       }
-      answer = client.get(path);
+      answer = client.get(path, ServerView.class);
     }
   }
 }

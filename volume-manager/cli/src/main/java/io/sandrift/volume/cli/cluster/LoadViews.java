@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.cli.TextTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +103,7 @@ final class LoadViews {
   }
 
   private static String state(JsonNode server) {
-    String liveness = ServerState.inWords(server.path("liveness"));
+    String liveness = ServerState.inWords(new OpenEnum<>(server.path("liveness").asText()));
     if (server.path("aside").asBoolean()) {
       return liveness + ", aside";
     }

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
@@ -8,7 +8,6 @@ import io.sandrift.volume.cli.ExitCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.StreamSupport;
 
 /**
  * The part of {@code sandrift server remove} that takes the machine out of the ZooKeeper ensemble,
@@ -28,10 +27,9 @@ final class MachineRemoval {
   }
 
   /** Returns empty if Sandrift runs no member on such a machine. */
-  Optional<JsonNode> find() {
-    return StreamSupport.stream(
-            client.get(ClusterMembersCommand.PATH).path("machines").spliterator(), false)
-        .filter(machine -> machine.path("name").asText().equals(name))
+  Optional<EnsembleView.Machine> find() {
+    return client.get(ClusterMembersCommand.PATH, EnsembleView.class).value().machines().stream()
+        .filter(machine -> machine.name().equals(name))
         .findFirst();
   }
 
@@ -57,10 +55,7 @@ final class MachineRemoval {
   private boolean isNonVoting() {
     try {
       return find()
-          .map(
-              machine ->
-                  machine.path("leaving").asBoolean()
-                      && machine.path("role").asText().equals("observer"))
+          .map(machine -> machine.leaving() && machine.role().is(EnsembleView.Role.OBSERVER))
           .orElse(true);
     } catch (CommandFailure e) {
       if (e.exitCode() == ExitCode.FAILURE) {

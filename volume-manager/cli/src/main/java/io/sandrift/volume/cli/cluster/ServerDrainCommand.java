@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,11 +43,14 @@ public final class ServerDrainCommand implements Runnable {
   @Override
   public void run() {
     AdminClient client = admin.connect();
-    JsonNode begun =
+    Answer<ServerView> begun =
         client.post(
             ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/drain",
-            JsonNodeFactory.instance.objectNode());
+            JsonNodeFactory.instance.objectNode(),
+            ServerView.class);
     drain.requireUnneeded(
-        drain.follow(client, begun, spec.commandLine().getOut(), spec.commandLine().getErr()));
+        drain
+            .follow(client, begun, spec.commandLine().getOut(), spec.commandLine().getErr())
+            .value());
   }
 }

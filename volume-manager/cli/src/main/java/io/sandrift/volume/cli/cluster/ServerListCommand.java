@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
 import java.util.ArrayList;
@@ -23,12 +24,12 @@ public final class ServerListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = shared.connect().get(SERVERS);
-    shared.print(answer, () -> table(answer));
+    shared.print(shared.connect().get(SERVERS, ServerList.class), ServerListCommand::table);
   }
 
-  private static TextTable table(JsonNode answer) {
-    boolean hasMaintenance = answer.findValue("maintenanceUntil") != null;
+  private static TextTable table(ServerList answer) {
+    boolean hasMaintenance =
+        answer.servers().stream().anyMatch(each -> each.maintenanceUntil() != null);
     List<String> heads =
         new ArrayList<>(
             List.of("SERVER", "STATE", "DRAINING", "SESSIONS", "PRESSURE", "MASTER", "PORTAL"));
@@ -36,20 +37,23 @@ public final class ServerListCommand implements Runnable {
       heads.add("MAINTENANCE");
     }
     TextTable table = TextTable.headed(heads.toArray(String[]::new));
-    for (JsonNode server : answer.path("servers")) {
+    for (ServerView server : answer.servers()) {
+      ServerView.Balancing balancing = server.balancing();
+      List<String> portals = server.portals();
       List<String> cells =
           new ArrayList<>(
               List.of(
-                  server.path("id").asText(),
-                  ServerState.inWords(server.path("state")),
-                  server.path("draining").asBoolean() ? "yes" : "no",
-                  server.path("sessions").asText(),
-                  "%.2f".formatted(server.path("pressure").asDouble()),
-                  server.path("master").asBoolean() ? "yes" : "no",
-                  server.path("portals").path(0).asText("-")));
+                  server.id(),
+                  ServerState.inWords(server.state()),
+                  server.draining() ? "yes" : "no",
+                  Long.toString(server.sessions()),
+                  "%.2f".formatted(balancing == null ? 0 : balancing.pressure()),
+                  balancing != null && balancing.master() ? "yes" : "no",
+                  portals == null || portals.isEmpty() ? "-" : portals.get(0)));
       if (hasMaintenance) {
-        cells.add(server.has("maintenanceUntil") ? ServerMaintenanceCommand.end(server) : "-");
+        cells.add(ServerMaintenanceCommand.end(server).orElse("-"));
       }
+
       table.row(cells.toArray(String[]::new));
     }
     return table;

@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -13,6 +14,7 @@ import io.sandrift.volume.text.Durations;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,13 +70,15 @@ public final class ServerMaintenanceCommand implements Runnable {
       throw shared.misuse("give either --for with a time, such as 4h, or --end");
     }
     String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
-    JsonNode answer =
-        length == null ? shared.connect().delete(path + "/maintenance") : begin(path, length);
-    shared.print(answer, () -> table(answer));
+    Answer<ServerView> answer =
+        length == null
+            ? shared.connect().delete(path + "/maintenance", ServerView.class)
+            : begin(path, length);
+    shared.print(answer, ServerMaintenanceCommand::table);
     if (!isEnd && !isForced) {
-      drain.requireUnneeded(answer);
+      drain.requireUnneeded(answer.value());
       // Two maintenances that begin at the same moment aren't refused.
-      if (answer.has("jointStopCost")) {
+      if (answer.value().jointStopCost() != null) {
         throw new CommandFailure(
             ExitCode.CONFLICT,
             "the maintenance has begun, but another server may stop too; --force accepts that");
@@ -82,7 +86,7 @@ public final class ServerMaintenanceCommand implements Runnable {
     }
   }
 
-  private JsonNode begin(String path, String typed) {
+  private Answer<ServerView> begin(String path, String typed) {
     long seconds;
     try {
       seconds = Durations.parse(typed).toSeconds();
@@ -91,8 +95,11 @@ public final class ServerMaintenanceCommand implements Runnable {
     }
     AdminClient client = shared.connect();
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("seconds", seconds);
-    JsonNode begun =
-        client.put(path + "/maintenance", isForced ? request.put("force", true) : request);
+    Answer<ServerView> begun =
+        client.put(
+            path + "/maintenance",
+            isForced ? request.put("force", true) : request,
+            ServerView.class);
     return drain.follow(
         client,
         begun,
@@ -100,18 +107,21 @@ public final class ServerMaintenanceCommand implements Runnable {
         shared.err());
   }
 
-  private static TextTable table(JsonNode server) {
+  private static TextTable table(ServerView server) {
     return TextTable.ofPairs()
-        .row("Server", server.path("id").asText())
-        .row("Maintenance", server.has("maintenanceUntil") ? end(server) : "none")
-        .row("Draining", server.path("draining").asBoolean() ? "yes" : "no");
+        .row("Server", server.id())
+        .row("Maintenance", end(server).orElse("none"))
+        .row("Draining", server.draining() ? "yes" : "no");
   }
 
-  /** When a server's maintenance ends, in words. */
-  static String end(JsonNode server) {
-    Instant until = Instant.parse(server.path("maintenanceUntil").asText());
+  /** When a server's maintenance ends, in words; empty if it isn't in maintenance. */
+  static Optional<String> end(ServerView server) {
+    Instant until = server.maintenanceUntil();
+    if (until == null) {
+      return Optional.empty();
+    }
     Duration left = Duration.between(Instant.now(), until);
-    return "until %s (%s)"
-        .formatted(until, Words.rounded(left.isNegative() ? Duration.ZERO : left));
+    return Optional.of(
+        "until %s (%s)".formatted(until, Words.rounded(left.isNegative() ? Duration.ZERO : left)));
   }
 }

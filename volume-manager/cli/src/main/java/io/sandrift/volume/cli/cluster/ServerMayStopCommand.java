@@ -2,6 +2,7 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.cluster.LocalServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ExitCode;
@@ -41,7 +42,8 @@ public final class ServerMayStopCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = shared.connect();
-    String id = server != null ? server : client.get("/v1/server").path("id").asText();
+    String id =
+        server != null ? server : client.get("/v1/server", LocalServerView.class).value().id();
     List<String> reasons = StopCheck.ask(client, id).reasons();
     ObjectNode answer =
         JsonNodeFactory.instance.objectNode().put("id", id).put("mayStop", reasons.isEmpty());

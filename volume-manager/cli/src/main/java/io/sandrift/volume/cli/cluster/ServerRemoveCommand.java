@@ -2,7 +2,10 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sandrift.volume.api.cluster.AddressUsersView;
+import io.sandrift.volume.api.cluster.EnsembleView;
+import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
@@ -48,6 +51,9 @@ import picocli.CommandLine.Spec;
     })
 public final class ServerRemoveCommand implements Runnable {
 
+  private static final AddressUsersView NO_ADDRESS_USERS =
+      new AddressUsersView(List.of(), List.of());
+
   @Parameters(index = "0", paramLabel = "ID", description = "The server.")
   private String server = "";
 
@@ -68,17 +74,17 @@ public final class ServerRemoveCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     AdminClient client = admin.connect();
     MachineRemoval machine = new MachineRemoval(client, server);
-    Optional<JsonNode> member = machine.find();
-    boolean hasServer = member.isEmpty() || member.get().path("hasServer").asBoolean();
+    Optional<EnsembleView.Machine> member = machine.find();
+    boolean hasServer = member.isEmpty() || member.get().hasServer();
     List<String> costs = new ArrayList<>();
-    member.map(its -> its.path("removalCost").textValue()).ifPresent(costs::add);
+    member.map(EnsembleView.Machine::removalCost).ifPresent(costs::add);
     if (hasServer && !isRunning(client) && hasTrash(client)) {
       costs.add(
           server
               + " isn't running, so volumes in the trash that have data only there are purged; start it first to keep them");
     }
-    JsonNode addressUsers = hasServer ? addressUsers(client) : MissingNode.getInstance();
-    addressUsers.path("warnings").forEach(warning -> costs.add(warning.asText()));
+    AddressUsersView addressUsers = hasServer ? addressUsers(client) : NO_ADDRESS_USERS;
+    costs.addAll(addressUsers.warnings());
     consent.require(costs, spec.commandLine().getErr());
     if (hasServer) {
       empty(client, out);
@@ -95,20 +101,21 @@ public final class ServerRemoveCommand implements Runnable {
     }
     out.flush();
     PrintWriter err = spec.commandLine().getErr();
-    addressUsers
-        .path("notes")
-        .forEach(note -> err.println(ControlCharacters.escapeLine(note.asText())));
+    addressUsers.notes().forEach(note -> err.println(ControlCharacters.escapeLine(note)));
     err.flush();
   }
 
-  private JsonNode addressUsers(AdminClient client) {
+  private AddressUsersView addressUsers(AdminClient client) {
     try {
-      return client.get(
-          ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/address-users");
+      return client
+          .get(
+              ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/address-users",
+              AddressUsersView.class)
+          .value();
     } catch (CommandFailure e) {
       // Release 0.7 lacks the route. An unknown server is reported by the removal itself.
       if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 404) {
-        return MissingNode.getInstance();
+        return NO_ADDRESS_USERS;
       }
       throw e;
     }
@@ -119,14 +126,8 @@ public final class ServerRemoveCommand implements Runnable {
   }
 
   private boolean isRunning(AdminClient client) {
-    return client
-        .get(ServerListCommand.SERVERS)
-        .path("servers")
-        .valueStream()
-        .anyMatch(
-            each ->
-                each.path("id").asText().equals(server)
-                    && each.path("state").asText().equals("alive"));
+    return client.get(ServerListCommand.SERVERS, ServerList.class).value().servers().stream()
+        .anyMatch(each -> each.id().equals(server) && each.state().is(ServerView.State.ALIVE));
   }
 
   private void empty(AdminClient client, PrintWriter out) {

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.OpenEnum;
 
 /**
  * Formats a server's health, state or liveness for display. The API's two words for a server that
@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 final class ServerState {
   private ServerState() {}
 
-  static String inWords(JsonNode value) {
-    return switch (value.asText()) {
+  static String inWords(OpenEnum<?> value) {
+    return switch (value.text()) {
       case "gone", "dead" -> "down";
-      default -> value.asText();
+      default -> value.text();
     };
   }
 }

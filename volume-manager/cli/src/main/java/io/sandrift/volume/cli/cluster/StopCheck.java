@@ -1,8 +1,12 @@
 package io.sandrift.volume.cli.cluster;
 
-import static io.sandrift.volume.cli.Cells.listed;
+import static io.sandrift.volume.text.Words.listed;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.cluster.EnsembleView;
+import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import java.util.ArrayList;
@@ -26,50 +30,53 @@ public record StopCheck(
     List<String> obstacles,
     List<String> costs,
     Optional<String> voteCost,
-    JsonNode server,
+    ServerView server,
     boolean isAlone) {
   private static final Set<String> COMPLETE = Set.of("whole", "single-copy");
 
   public static StopCheck ask(AdminClient client, String id) {
     return of(
-        client.get(ServerListCommand.SERVERS + "/" + ApiPaths.encoded(id)),
-        client.get(ServerListCommand.SERVERS),
-        client.get("/v1/cluster"),
-        client.get(ClusterMembersCommand.PATH),
+        client
+            .get(ServerListCommand.SERVERS + "/" + ApiPaths.encoded(id), ServerView.class)
+            .value(),
+        client.get(ServerListCommand.SERVERS, ServerList.class).value(),
+        client.get("/v1/cluster", ClusterStatusView.class).value(),
+        client.get(ClusterMembersCommand.PATH, EnsembleView.class).value(),
         client.get("/v1/alerts"));
   }
 
   static StopCheck of(
-      JsonNode server, JsonNode list, JsonNode cluster, JsonNode ensemble, JsonNode alerts) {
-    String id = server.path("id").asText();
+      ServerView server,
+      ServerList list,
+      ClusterStatusView cluster,
+      EnsembleView ensemble,
+      JsonNode alerts) {
+    String id = server.id();
     List<String> obstacles = new ArrayList<>();
-    List<JsonNode> others =
-        list.path("servers")
-            .valueStream()
-            .filter(each -> !each.path("id").asText().equals(id))
-            .toList();
+    List<ServerView> others =
+        list.servers().stream().filter(each -> !each.id().equals(id)).toList();
     others.forEach(other -> obstacleIn(other).ifPresent(obstacles::add));
     // Even once its copies are rebuilt: what kept one server from starting may hit the next.
     absent(list, ensemble, alerts)
         .forEach(other -> obstacles.add(other + " is down; start it, or remove it"));
     obstacles.addAll(incompleteVolumes(cluster));
     Optional<String> voteCost = Optional.empty();
-    for (JsonNode machine : ensemble.path("machines")) {
-      if (machine.path("name").asText().equals(id)) {
-        voteCost = Optional.ofNullable(machine.path("stopCost").textValue());
-      } else if (!machine.path("running").asBoolean()
-          && !machine.path("role").asText().equals("observer")) {
-        obstacles.add("ZooKeeper is down on " + machine.path("name").asText());
+    for (EnsembleView.Machine machine : ensemble.machines()) {
+      if (machine.name().equals(id)) {
+        voteCost = Optional.ofNullable(machine.stopCost());
+      } else if (!machine.running() && !machine.role().is(EnsembleView.Role.OBSERVER)) {
+        obstacles.add("ZooKeeper is down on " + machine.name());
       }
     }
     return new StopCheck(obstacles, costsToVolumes(server), voteCost, server, others.isEmpty());
   }
 
   /** Names the volumes that may lack copies, by the cluster's status. */
-  public static List<String> incompleteVolumes(JsonNode cluster) {
-    return cluster
-        .path("volumes")
-        .propertyStream()
+  public static List<String> incompleteVolumes(ClusterStatusView cluster) {
+    if (cluster.redundancy() == null) {
+      return List.of();
+    }
+    return cluster.redundancy().volumes().entrySet().stream()
         .filter(state -> !COMPLETE.contains(state.getKey()) && !state.getValue().isEmpty())
         .map(state -> "volumes are %s: %s".formatted(state.getKey(), listed(state.getValue())))
         .toList();
@@ -78,15 +85,12 @@ public record StopCheck(
   /**
    * The servers that belong to the cluster, and aren't listed. An external ZooKeeper has no roster.
    */
-  private static Stream<String> absent(JsonNode list, JsonNode ensemble, JsonNode alerts) {
-    List<String> listed = list.path("servers").findValuesAsText("id");
+  private static Stream<String> absent(ServerList list, EnsembleView ensemble, JsonNode alerts) {
+    List<String> listed = list.servers().stream().map(ServerView::id).toList();
     return Stream.concat(
-            ensemble
-                .path("machines")
-                .valueStream()
-                .filter(
-                    each -> each.path("hasServer").asBoolean() && !each.path("leaving").asBoolean())
-                .map(each -> each.path("name").asText()),
+            ensemble.machines().stream()
+                .filter(each -> each.hasServer() && !each.leaving())
+                .map(EnsembleView.Machine::name),
             alerts
                 .path("alerts")
                 .valueStream()
@@ -96,33 +100,33 @@ public record StopCheck(
         .filter(each -> !listed.contains(each));
   }
 
-  private static Optional<String> obstacleIn(JsonNode other) {
-    String id = other.path("id").asText();
-    if (other.has("maintenanceUntil")) {
+  private static Optional<String> obstacleIn(ServerView other) {
+    String id = other.id();
+    if (other.maintenanceUntil() != null) {
       return Optional.of(id + " is restarting or in maintenance");
     }
-    if (other.path("draining").asBoolean()) {
+    if (other.draining()) {
       return Optional.of(
           "%s is drained, and may be about to stop ('sandrift server undrain %s' ends that)"
               .formatted(id, id));
     }
-    return Optional.of(ServerState.inWords(other.path("state")))
-        .filter(state -> !state.equals("alive"))
-        .map(state -> id + " is " + state);
+    return other.state().is(ServerView.State.ALIVE)
+        ? Optional.empty()
+        : Optional.of(id + " is " + ServerState.inWords(other.state()));
   }
 
-  static List<String> costsToVolumes(JsonNode server) {
-    String id = server.path("id").asText();
+  static List<String> costsToVolumes(ServerView server) {
+    String id = server.id();
     List<String> costs = new ArrayList<>();
-    if (!server.path("neededForWritesOf").isEmpty()) {
+    if (!server.neededForWritesOf().isEmpty()) {
       costs.add(
           "while %s is stopped, writes wait for min-in-sync in: %s"
-              .formatted(id, listed(server.path("neededForWritesOf"))));
+              .formatted(id, listed(server.neededForWritesOf())));
     }
-    if (!server.path("onlyCopyOf").isEmpty()) {
+    if (!server.onlyCopyOf().isEmpty()) {
       costs.add(
           "%s has the only copy in sync of data that its stop would take away, in: %s"
-              .formatted(id, listed(server.path("onlyCopyOf"))));
+              .formatted(id, listed(server.onlyCopyOf())));
     }
     return costs;
   }

@@ -2,8 +2,9 @@ package io.sandrift.volume.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.cli.LineWrapper;
 import io.sandrift.volume.cli.TextTable;
 import java.io.IOException;
@@ -44,11 +45,11 @@ class ClusterStatusCommandTest {
       quoteCharacter = '"',
       textBlock =
           """
-      'roles':[]                        | ok
-      'deadDisks':['d2']                | degraded
-      'roles':['draining'],'sessions':1 | draining
-      'roles':['draining'],'sessions':0 | drained
-      'maintenanceUntil':'noon'         | maintenance
+      'roles':[]                                | ok
+      'deadDisks':['d2']                        | degraded
+      'roles':['draining'],'sessions':1         | draining
+      'roles':['draining'],'sessions':0         | drained
+      'maintenanceUntil':'2030-01-01T12:00:00Z' | maintenance
       """)
   void aServerIsOkOnlyIfItIsInFullService(String fields, String state) throws IOException {
     assertThat(printed(table(fields))).containsPattern("\na +" + state + " .* -\n");
@@ -56,7 +57,7 @@ class ClusterStatusCommandTest {
 
   @Test
   void onlyTheWideTableHasAddresses() throws IOException {
-    TextTable table = table("'admin':'192.0.2.11:8480'");
+    TextTable table = table("'admin':'192.0.2.11:8480','started':'2026-01-01T12:00:00Z'");
 
     assertThat(printed(table)).doesNotContain("ADMIN", "192.0.2.11");
     assertThat(printed(table.wide())).contains("ADMIN", "192.0.2.11");
@@ -79,7 +80,7 @@ class ClusterStatusCommandTest {
     return text.toString();
   }
 
-  private static JsonNode json(String text) throws IOException {
-    return new ObjectMapper().readTree(text.replace('\'', '"'));
+  private static ClusterStatusView json(String text) throws IOException {
+    return AnswerJson.read(Json.MAPPER.readTree(text.replace('\'', '"')), ClusterStatusView.class);
   }
 }

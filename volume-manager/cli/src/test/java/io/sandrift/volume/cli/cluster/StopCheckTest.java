@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.cluster.EnsembleView;
+import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerView;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,16 +27,20 @@ class StopCheckTest {
         "'state':'alive'|whole|false|ZooKeeper is down on b",
         "'state':'starting'|whole|true|b is starting",
         "'state':'alive','draining':true|whole|true|b is drained",
-        "'state':'gone','maintenanceUntil':''|whole|true|b is restarting"
+        "'state':'gone','maintenanceUntil':'2030-01-01T12:00:00Z'|whole|true|b is restarting"
       })
   void aServerMayStopOnlyWhileTheOthersAreWell(
       String other, String volume, boolean votes, String reason) throws IOException {
     StopCheck check =
         StopCheck.of(
-            json("{'id':'a'}"),
-            json("{'servers':[{'id':'a','draining':true},{'id':'b'," + other + "}]}"),
-            json("{'volumes':{'degraded':[],'" + volume + "':['db']}}"),
-            json("{'machines':[{'name':'b','role':'voter','running':" + votes + "}]}"),
+            answer("{'id':'a'}", ServerView.class),
+            answer(
+                "{'servers':[{'id':'a','draining':true},{'id':'b'," + other + "}]}",
+                ServerList.class),
+            answer("{'volumes':{'degraded':[],'" + volume + "':['db']}}", ClusterStatusView.class),
+            answer(
+                "{'machines':[{'name':'b','role':'voter','running':" + votes + "}]}",
+                EnsembleView.class),
             json("{}"));
 
     if (reason == null) {
@@ -45,16 +54,21 @@ class StopCheckTest {
   void aServerThatStaysDownHoldsTheNextOneBack() throws IOException {
     StopCheck check =
         StopCheck.of(
-            json("{'id':'a'}"),
-            json("{'servers':[{'id':'a'}]}"),
-            json("{}"),
-            json(
-                "{'machines':[{'name':'a','hasServer':true},{'name':'b','hasServer':true,'running':true}]}"),
+            answer("{'id':'a'}", ServerView.class),
+            answer("{'servers':[{'id':'a'}]}", ServerList.class),
+            answer("{}", ClusterStatusView.class),
+            answer(
+                "{'machines':[{'name':'a','hasServer':true},{'name':'b','hasServer':true,'running':true}]}",
+                EnsembleView.class),
             json("{'alerts':[{'name':'ServerDown','server':'c'}]}"));
 
     assertThat(check.obstacles())
         .map(each -> each.substring(0, 9))
         .containsExactly("b is down", "c is down");
+  }
+
+  private static <T extends Record> T answer(String text, Class<T> type) throws IOException {
+    return AnswerJson.read(json(text), type);
   }
 
   private static JsonNode json(String text) throws IOException {
