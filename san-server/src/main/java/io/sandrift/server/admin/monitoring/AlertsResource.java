@@ -1,14 +1,13 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.Alerts;
+import io.sandrift.volume.api.monitoring.AlertList;
+import io.sandrift.volume.api.monitoring.AlertView;
 import io.sandrift.volume.dashboard.Manual;
 import java.time.Instant;
 
@@ -28,19 +27,16 @@ public final class AlertsResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
+    exchange.answer(new AlertList(alerts.open().stream().map(AlertsResource::view).toList()));
+  }
 
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode views = answer.putArray("alerts");
-    for (Alert alert : alerts.open()) {
-      views
-          .addObject()
-          .put("name", alert.name())
-          .put("severity", alert.severity())
-          .put("server", alert.server())
-          .put("since", Instant.ofEpochMilli(alert.sinceMillis()).toString())
-          .put("summary", alert.summary())
-          .put("procedure", Manual.procedure(alert.name()));
-    }
-    exchange.answer(answer);
+  private static AlertView view(Alert alert) {
+    return new AlertView(
+        alert.name(),
+        alert.severity(),
+        alert.server(),
+        Instant.ofEpochMilli(alert.sinceMillis()),
+        alert.summary(),
+        Manual.procedure(alert.name()));
   }
 }

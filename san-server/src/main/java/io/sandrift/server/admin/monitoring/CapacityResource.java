@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
@@ -10,19 +9,27 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.Forecast;
 import io.sandrift.server.monitoring.trend.Space;
 import io.sandrift.server.monitoring.trend.WritableSpace;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.monitoring.CapacityView;
+import io.sandrift.volume.api.monitoring.CapacityView.Growth;
 import io.sandrift.volume.space.Headroom;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/capacity}: reports used, free and provisioned space, and forecasts when each
@@ -30,8 +37,14 @@ import java.util.function.Supplier;
  */
 public final class CapacityResource implements AdminResource {
   private static final String TOPIC = "admin.forecast";
-  private static final String CLASSES = "classes";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** A server's reply to the others: the part of its space that only it knows. */
+  record ServerForecast(
+      @JsonUnwrapped @Nullable Growth growth, @Nullable List<CapacityView.OfClass> classes) {
+    static final ServerForecast UNKNOWN = new ServerForecast(null, null);
+  }
 
   private final Capacity capacity;
   private final DiskSpaces disks;
@@ -53,7 +66,7 @@ public final class CapacityResource implements AdminResource {
     this.writable = writable;
     this.forecasters = forecasters;
     this.peers = peers;
-    peers.serve(TOPIC, (from, question) -> ownForecast());
+    peers.serve(TOPIC, (from, question) -> AnswerJson.write(ownForecast()));
   }
 
   @Override
@@ -66,78 +79,80 @@ public final class CapacityResource implements AdminResource {
     Map<ServerId, Space> spaces = capacity.servers();
     Map<ServerId, PeerQueries.Reply> forecasts =
         peers.askAll(forecasters.get(), TOPIC, JsonNodeFactory.instance.objectNode(), TIMEOUT);
-    ObjectNode answer =
-        view(Space.total(spaces.values(), capacity.provisionedBytes() + moreBytes))
-            .put("overcommitPercent", capacity.overcommitPercent());
-    ArrayNode servers = answer.putArray("servers");
-    ArrayNode missing = answer.putArray("missing");
+    List<CapacityView.Server> servers = new ArrayList<>();
+    List<MissingServer> missing = new ArrayList<>();
     spaces.forEach(
         (id, space) -> {
-          ObjectNode server = servers.addObject().put("id", id.value()).setAll(view(space));
           PeerQueries.Reply reply =
               forecasts.getOrDefault(id, new PeerQueries.Reply(null, "server " + id + " is down"));
-          if (reply.view() instanceof ObjectNode forecast) {
-            server.setAll(forecast);
-            if (fullInSeconds(forecast) < fullInSeconds(answer)) {
-              answer.put("fullFirst", id.value()).setAll(forecast);
-              answer.remove(CLASSES);
-            }
+          ServerForecast forecast = ServerForecast.UNKNOWN;
+          if (reply.view() instanceof ObjectNode answered) {
+            forecast = GatheredReplies.read(answered, ServerForecast.class);
           } else {
-            missing.addObject().put("server", id.value()).put("reason", reply.missing());
+            missing.add(new MissingServer(id.value(), reply.missing()));
           }
+          servers.add(
+              new CapacityView.Server(
+                  id.value(), view(space), forecast.growth(), forecast.classes()));
         });
-    ArrayNode headrooms = answer.putArray("writable");
-    for (Headroom headroom : writable.headroom()) {
-      ObjectNode view =
-          headrooms
-              .addObject()
-              .put("copies", headroom.copies())
-              .put("bytes", headroom.bytes())
-              .put("anyZoneBytes", headroom.anyZoneBytes());
-      headroom
-          .safeBytes()
-          .ifPresent(safe -> view.put("safeBytes", Math.max(0, Math.min(safe, headroom.bytes()))));
-    }
-    capacity.warnings(moreBytes).forEach(answer.putArray("warnings")::add);
-    exchange.answer(answer);
+    Optional<CapacityView.Server> fullFirst =
+        servers.stream()
+            .filter(server -> fullInSeconds(server) < Long.MAX_VALUE)
+            .min(Comparator.comparingLong(CapacityResource::fullInSeconds));
+    exchange.answer(
+        new CapacityView(
+            view(Space.total(spaces.values(), capacity.provisionedBytes() + moreBytes)),
+            capacity.overcommitPercent(),
+            servers,
+            missing,
+            fullFirst.map(CapacityView.Server::id).orElse(null),
+            fullFirst.map(CapacityView.Server::growth).orElse(null),
+            writable.headroom().stream().map(CapacityResource::view).toList(),
+            capacity.warnings(moreBytes)));
   }
 
-  private ObjectNode ownForecast() {
-    ObjectNode view =
-        withForecast(JsonNodeFactory.instance.objectNode(), capacity.settledForecast());
-    for (DiskSpaces.OfClass its : disks.classes()) {
-      view.withArray(CLASSES)
-          .add(
-              withForecast(
-                  view(its.space()).put("diskClass", its.diskClass()),
-                  its.forecast().filter(forecast -> !forecast.isTooEarlyFor(its.space()))));
-    }
-    return view;
+  private ServerForecast ownForecast() {
+    List<CapacityView.OfClass> classes =
+        disks.classes().stream().map(CapacityResource::view).toList();
+    return new ServerForecast(
+        capacity.settledForecast().map(CapacityResource::growth).orElse(null),
+        classes.isEmpty() ? null : classes);
   }
 
-  private static ObjectNode withForecast(ObjectNode view, Optional<Forecast> known) {
-    known.ifPresent(
-        forecast -> {
-          view.put(
-                  "growthBytesPerDay",
-                  Math.round(forecast.bytesPerSecond() * Duration.ofDays(1).toSeconds()))
-              .put("basisSeconds", forecast.basis().toSeconds());
-          forecast.fullIn().ifPresent(time -> view.put("fullInSeconds", time.toSeconds()));
-        });
-    return view;
+  private static Growth growth(Forecast forecast) {
+    return new Growth(
+        Math.round(forecast.bytesPerSecond() * Duration.ofDays(1).toSeconds()),
+        forecast.basis().toSeconds(),
+        forecast.fullIn().map(Duration::toSeconds).orElse(null));
   }
 
-  private static long fullInSeconds(JsonNode view) {
-    return view.path("fullInSeconds").asLong(Long.MAX_VALUE);
+  private static long fullInSeconds(CapacityView.Server server) {
+    return Optional.ofNullable(server.growth()).map(Growth::fullInSeconds).orElse(Long.MAX_VALUE);
   }
 
-  private static ObjectNode view(Space space) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("capacityBytes", space.capacityBytes())
-        .put("usedBytes", space.usedBytes())
-        .put("freeBytes", space.freeBytes())
-        .put("promisedBytes", space.promisedBytes());
+  private static CapacityView.OfClass view(DiskSpaces.OfClass disks) {
+    return new CapacityView.OfClass(
+        view(disks.space()),
+        disks.diskClass(),
+        disks
+            .forecast()
+            .filter(forecast -> !forecast.isTooEarlyFor(disks.space()))
+            .map(CapacityResource::growth)
+            .orElse(null));
+  }
+
+  private static CapacityView.Bytes view(Space space) {
+    return new CapacityView.Bytes(
+        space.capacityBytes(), space.usedBytes(), space.freeBytes(), space.promisedBytes());
+  }
+
+  private static CapacityView.Writable view(Headroom headroom) {
+    Long safeBytes =
+        headroom.safeBytes().isPresent()
+            ? Math.max(0, Math.min(headroom.safeBytes().getAsLong(), headroom.bytes()))
+            : null;
+    return new CapacityView.Writable(
+        headroom.copies(), headroom.bytes(), headroom.anyZoneBytes(), safeBytes);
   }
 
   private static long moreBytes(Exchange exchange) {

@@ -1,12 +1,10 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Readiness;
-import java.util.List;
+import io.sandrift.volume.api.monitoring.HealthView;
 
 /**
  * Serves the probes {@code /health/live} and {@code /health/ready}, which tell an orchestrator when
@@ -23,24 +21,15 @@ public final class HealthResource implements AdminResource {
   @Override
   public void routes(AdminRoutes routes) {
     routes
-        .get(
-            "/health/live",
-            Role.ANYONE,
-            exchange ->
-                exchange.answer(JsonNodeFactory.instance.objectNode().put("status", "live")))
+        .get("/health/live", Role.ANYONE, exchange -> exchange.answer(HealthView.live()))
         .get(
             "/health/ready",
             Role.ANYONE,
             exchange -> {
               Readiness.Verdict verdict = readiness.now();
-              List<String> reasons = verdict.reasons();
-              ObjectNode view =
-                  JsonNodeFactory.instance
-                      .objectNode()
-                      .put("status", reasons.isEmpty() ? "ready" : "not ready");
-              reasons.forEach(view.putArray("reasons")::add);
-              verdict.warnings().forEach(view.putArray("warnings")::add);
-              exchange.answer(reasons.isEmpty() ? 200 : 503, view);
+              exchange.answer(
+                  verdict.reasons().isEmpty() ? 200 : 503,
+                  HealthView.readiness(verdict.reasons(), verdict.warnings()));
             });
   }
 }

@@ -11,11 +11,11 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.PeerQueries;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.volume.api.disks.DiskView;
+import io.sandrift.volume.api.monitoring.LossView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -130,9 +129,17 @@ public final class LossResource implements AdminResource {
       }
       disksLeft.put(diskless, others);
     }
-    ObjectNode answer = view(new LossForecast(stored, after, space, disksLeft), space);
-    answer.put("without", part).put("waitsForRemoval", after.isOutage());
-    exchange.answer(answer.set("lostServers", Views.names(new TreeSet<>(after.away()))));
+    LossForecast forecast = new LossForecast(stored, after, space, disksLeft);
+    exchange.answer(
+        new LossView(
+            names(forecast.stopped),
+            names(forecast.waiting),
+            names(forecast.unrepairable),
+            forecast.arriving.values().stream().mapToLong(Long::longValue).sum(),
+            servers(forecast, space),
+            part,
+            after.isOutage(),
+            after.away().stream().sorted().map(ServerId::value).toList()));
   }
 
   private static boolean knows(PlacementTopology servers, String name) {
@@ -208,38 +215,34 @@ public final class LossResource implements AdminResource {
     return view;
   }
 
-  private ObjectNode view(LossForecast forecast, ClusterSpace space) {
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    view.set("stopped", names(forecast.stopped));
-    view.set("writesWait", names(forecast.waiting));
-    view.set("notRebuilt", names(forecast.unrepairable));
-    view.put("copiedBytes", forecast.arriving.values().stream().mapToLong(Long::longValue).sum());
-    ArrayNode servers = view.putArray("servers");
+  private static List<LossView.Server> servers(LossForecast forecast, ClusterSpace space) {
+    List<LossView.Server> servers = new ArrayList<>();
     new TreeMap<>(space.servers())
         .forEach(
-            (id, server) ->
-                servers
-                    .addObject()
-                    .put("id", id.value())
-                    .put("capacityBytes", server.fullness().capacityBytes())
-                    .put("usedBytes", server.fullness().usedBytes())
-                    .put(
-                        "usedBytesAfter",
-                        server.fullness().usedBytes() + forecast.arriving.getOrDefault(id, 0L)));
-    return view;
+            (id, server) -> {
+              Fullness now = server.fullness();
+              long arriving = forecast.arriving.getOrDefault(id, 0L);
+              servers.add(
+                  new LossView.Server(
+                      id.value(),
+                      now.capacityBytes(),
+                      now.usedBytes(),
+                      now.usedBytes() + arriving));
+            });
+    return servers;
   }
 
   /**
    * The names of all volumes in these lineages, since clones are affected together with their
    * origin.
    */
-  private JsonNode names(Set<VolumeId> lineages) {
-    return Views.names(
-        lineages.stream()
-            .flatMap(id -> catalogCache.volumesOf(id).stream())
-            .filter(volume -> !volume.isDeleted())
-            .map(volume -> volume.name())
-            .sorted()
-            .toList());
+  private List<String> names(Set<VolumeId> lineages) {
+    return lineages.stream()
+        .flatMap(id -> catalogCache.volumesOf(id).stream())
+        .filter(volume -> !volume.isDeleted())
+        .map(volume -> volume.name())
+        .sorted()
+        .map(Object::toString)
+        .toList();
   }
 }

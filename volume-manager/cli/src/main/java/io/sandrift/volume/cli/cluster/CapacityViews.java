@@ -1,10 +1,9 @@
 package io.sandrift.volume.cli.cluster;
 
-import static io.sandrift.volume.cli.Cells.listed;
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.api.monitoring.CapacityView;
+import io.sandrift.volume.api.monitoring.LossView;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
@@ -19,71 +18,63 @@ final class CapacityViews {
   private CapacityViews() {}
 
   /** A line for each number of copies; none from a server of 0.5. */
-  static List<String> writable(JsonNode capacity) {
+  static List<String> writable(CapacityView capacity) {
     List<String> lines = new ArrayList<>();
-    for (JsonNode its : capacity.path("writable")) {
-      long more = its.path("anyZoneBytes").asLong() - its.path("bytes").asLong();
+    for (CapacityView.Writable its : capacity.writable()) {
+      long more = its.anyZoneBytes() - its.bytes();
       lines.add(
           "With %s, hosts can still write %s"
-                  .formatted(
-                      Words.counted(its.path("copies").asInt(), "copy", "copies"),
-                      size(its, "bytes"))
-              + (its.has("safeBytes")
-                  ? "; " + size(its, "safeBytes") + " if a lost server must still be rebuilt."
+                  .formatted(Words.counted(its.copies(), "copy", "copies"), size(its.bytes()))
+              + (its.safeBytes() != null
+                  ? "; " + size(its.safeBytes()) + " if a lost server must still be rebuilt."
                   : ".")
-              + (more > 0
-                  ? " Another " + new ByteSize(more) + " fit if copies share a zone."
-                  : ""));
+              + (more > 0 ? " Another " + size(more) + " fit if copies share a zone." : ""));
     }
     return lines;
   }
 
-  static TextTable servers(JsonNode loss) {
+  static TextTable servers(LossView loss) {
     TextTable table = TextTable.headed("SERVER", "CAPACITY", "USED NOW", "USED AFTERWARDS");
-    for (JsonNode server : loss.path("servers")) {
+    for (LossView.Server server : loss.servers()) {
       table.row(
-          server.path("id").asText(),
-          size(server, "capacityBytes"),
-          used(server, "usedBytes"),
-          used(server, "usedBytesAfter"));
+          server.id(),
+          size(server.capacityBytes()),
+          used(server, server.usedBytes()),
+          used(server, server.usedBytesAfter()));
     }
     return table;
   }
 
-  static List<String> effects(JsonNode loss) {
+  static List<String> effects(LossView loss) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "Without %s, %s."
             .formatted(
-                loss.path("without").asText(),
-                loss.path("stopped").isEmpty()
+                loss.without(),
+                loss.stopped().isEmpty()
                     ? "no volume stops"
-                    : "these volumes stop: " + listed(loss.path("stopped"))));
-    if (!loss.path("writesWait").isEmpty()) {
-      lines.add("Writes wait for a rebuild in: " + listed(loss.path("writesWait")) + ".");
+                    : "these volumes stop: " + Words.listed(loss.stopped())));
+    if (!loss.writesWait().isEmpty()) {
+      lines.add("Writes wait for a rebuild in: " + Words.listed(loss.writesWait()) + ".");
     }
     lines.add(
-        size(loss, "copiedBytes")
+        size(loss.copiedBytes())
             + " are copied"
-            + (loss.path("waitsForRemoval").asBoolean() && loss.path("copiedBytes").asLong() > 0
+            + (loss.waitsForRemoval() && loss.copiedBytes() > 0
                 ? ", but only after 'sandrift server remove' of "
-                    + listed(loss.path("lostServers"))
+                    + Words.listed(loss.lostServers())
                     + ": so many servers count as an outage."
                 : "."));
-    if (!loss.path("notRebuilt").isEmpty()) {
+    if (!loss.notRebuilt().isEmpty()) {
       lines.add(
           "These keep too few copies, for lack of free space or of servers: "
-              + listed(loss.path("notRebuilt"))
+              + Words.listed(loss.notRebuilt())
               + ".");
     }
     return lines;
   }
 
-  private static String used(JsonNode server, String field) {
-    return "%s (%d %%)"
-        .formatted(
-            size(server, field),
-            Math.round(
-                100 * server.path(field).asDouble() / server.path("capacityBytes").asDouble()));
+  private static String used(LossView.Server server, long bytes) {
+    return "%s (%d %%)".formatted(size(bytes), Math.round(100.0 * bytes / server.capacityBytes()));
   }
 }

@@ -1,14 +1,16 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.monitoring.AlertList;
+import io.sandrift.volume.api.monitoring.AlertView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
-import java.time.Instant;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,26 +33,24 @@ final class ClusterAlertsCommand implements Runnable {
   @Override
   public void run() {
     AdminClient server = shared.connect();
-    JsonNode answer = server.get("/v1/alerts");
-    JsonNode alerts = answer.path("alerts");
-    shared.print(answer, () -> table(alerts, server));
+    Answer<AlertList> answer = server.get("/v1/alerts", AlertList.class);
+    List<AlertView> alerts = answer.value().alerts();
+    shared.print(answer, list -> table(list, server));
     if (check && !alerts.isEmpty()) {
       throw new CommandFailure(
           ExitCode.FAILURE, Words.counted(alerts.size(), "alert is", "alerts are") + " open");
     }
   }
 
-  private static TextTable table(JsonNode alerts, AdminClient server) {
+  private static TextTable table(AlertList list, AdminClient server) {
     TextTable table = TextTable.headed("ALERT", "SEVERITY", "SINCE", "WHAT");
-    for (JsonNode alert : alerts) {
+    for (AlertView alert : list.alerts()) {
       table.row(
-          alert.path("name").asText(),
-          alert.path("severity").asText(),
-          PeriodOptions.shown(Instant.parse(alert.path("since").asText())),
-          alert.path("summary").asText()
-              + (alert.has("procedure")
-                  ? "; see " + server + alert.path("procedure").asText()
-                  : ""));
+          alert.name(),
+          alert.severity(),
+          PeriodOptions.shown(alert.since()),
+          alert.summary()
+              + (alert.procedure() == null ? "" : "; see " + server + alert.procedure()));
     }
     return table;
   }

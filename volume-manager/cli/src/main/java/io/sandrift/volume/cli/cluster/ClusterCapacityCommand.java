@@ -2,10 +2,14 @@ package io.sandrift.volume.cli.cluster;
 
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.disks.DisksView;
+import io.sandrift.volume.api.monitoring.CapacityView;
+import io.sandrift.volume.api.monitoring.CapacityView.Growth;
+import io.sandrift.volume.api.monitoring.LossView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -66,16 +70,18 @@ final class ClusterCapacityCommand implements Runnable {
     }
     AdminClient server = shared.connect();
     if (without != null) {
-      JsonNode loss = server.get("/v1/capacity/without/" + ApiPaths.encoded(without));
-      shared.print(loss, () -> CapacityViews.servers(loss));
-      printLines(CapacityViews.effects(loss));
+      Answer<LossView> loss =
+          server.get("/v1/capacity/without/" + ApiPaths.encoded(without), LossView.class);
+      shared.print(loss, CapacityViews::servers);
+      printLines(CapacityViews.effects(loss.value()));
       return;
     }
-    JsonNode capacity = server.get("/v1/capacity?addBytes=" + more.bytes());
-    shared.print(capacity, () -> withClasses(table(capacity), server));
-    printLines(CapacityViews.writable(capacity));
-    Warnings.print(capacity, shared.format(), shared.out());
-    MissingServersWarning.print(capacity, shared.err());
+    Answer<CapacityView> answer =
+        server.get("/v1/capacity?addBytes=" + more.bytes(), CapacityView.class);
+    shared.print(answer, capacity -> withClasses(table(capacity), server));
+    printLines(CapacityViews.writable(answer.value()));
+    Warnings.print(answer.json(), shared.format(), shared.out());
+    MissingServersWarning.print(answer.json(), shared.err());
   }
 
   private void printLines(List<String> lines) {
@@ -85,41 +91,44 @@ final class ClusterCapacityCommand implements Runnable {
     }
   }
 
-  private static TextTable table(JsonNode capacity) {
+  private static TextTable table(CapacityView capacity) {
     TextTable table =
         TextTable.headed("SERVER", "CAPACITY", "USED", "FREE", "PROVISIONED", "FULL IN");
-    for (JsonNode server : capacity.path("servers")) {
-      String id = server.path("id").asText();
-      row(table, id, server, forecast(server));
-      for (JsonNode its : server.path("classes")) {
-        row(table, id + " (" + its.path("diskClass").asText() + ")", its, forecast(its));
+    for (CapacityView.Server server : capacity.servers()) {
+      row(table, server.id(), server.space(), forecast(server.space(), server.growth()));
+      if (server.classes() != null) {
+        for (CapacityView.OfClass its : server.classes()) {
+          row(
+              table,
+              server.id() + " (" + its.diskClass() + ")",
+              its.space(),
+              forecast(its.space(), its.growth()));
+        }
       }
     }
+    Long fullIn = capacity.growth() == null ? null : capacity.growth().fullInSeconds();
     row(
         table,
         "(all)",
-        capacity,
-        capacity.has("fullFirst")
-            ? time(capacity, "fullInSeconds") + " (" + capacity.path("fullFirst").asText() + ")"
-            : "-");
+        capacity.space(),
+        fullIn == null ? "-" : time(fullIn) + " (" + capacity.fullFirst() + ")");
     return table;
   }
 
   private static TextTable withClasses(TextTable table, AdminClient server) {
-    JsonNode classes;
+    List<DisksView.ClassSpace> classes;
     try {
-      classes = server.get("/v1/disks").path("classes");
+      classes = server.get("/v1/disks", DisksView.class).value().classes();
     } catch (CommandFailure olderServer) {
       return table;
     }
-    if (classes.size() > 1) {
-      for (JsonNode sum : classes) {
-        long free = sum.path("capacityBytes").asLong() - sum.path("usedBytes").asLong();
+    if (classes != null && classes.size() > 1) {
+      for (DisksView.ClassSpace sum : classes) {
         table.row(
-            "(" + sum.path("diskClass").asText() + ")",
-            size(sum, "capacityBytes"),
-            size(sum, "usedBytes"),
-            new ByteSize(Math.max(0, free)).toString(),
+            "(" + sum.diskClass() + ")",
+            size(sum.capacityBytes()),
+            size(sum.usedBytes()),
+            size(Math.max(0, sum.capacityBytes() - sum.usedBytes())),
             "-",
             "-");
       }
@@ -127,37 +136,39 @@ final class ClusterCapacityCommand implements Runnable {
     return table;
   }
 
-  private static void row(TextTable table, String name, JsonNode space, String forecast) {
-    double capacity = space.path("capacityBytes").asDouble();
+  private static void row(TextTable table, String name, CapacityView.Bytes space, String forecast) {
     String share =
-        capacity > 0
+        space.capacityBytes() > 0
             ? " (%.0f %%)"
-                .formatted(Math.ceil(100 * space.path("promisedBytes").asDouble() / capacity))
+                .formatted(Math.ceil(100.0 * space.promisedBytes() / space.capacityBytes()))
             : "";
     table.row(
         name,
-        size(space, "capacityBytes"),
-        size(space, "usedBytes"),
-        size(space, "freeBytes"),
-        size(space, "promisedBytes") + share,
+        size(space.capacityBytes()),
+        size(space.usedBytes()),
+        size(space.freeBytes()),
+        size(space.promisedBytes()) + share,
         forecast);
   }
 
-  private static String forecast(JsonNode server) {
-    if (server.path("freeBytes").asLong() == 0) {
+  private static String forecast(CapacityView.Bytes space, @Nullable Growth growth) {
+    if (space.freeBytes() == 0) {
       return "full now";
     }
-    if (!server.has("fullInSeconds")) {
-      return server.has("basisSeconds") ? "not filling" : "not known yet";
+    if (growth == null) {
+      return "not known yet";
+    }
+    if (growth.fullInSeconds() == null) {
+      return "not filling";
     }
     return "%s (%s a day over the last %s)"
         .formatted(
-            time(server, "fullInSeconds"),
-            size(server, "growthBytesPerDay"),
-            time(server, "basisSeconds"));
+            time(growth.fullInSeconds()),
+            size(growth.growthBytesPerDay()),
+            time(growth.basisSeconds()));
   }
 
-  private static String time(JsonNode space, String field) {
-    return Words.rounded(Duration.ofSeconds(space.path(field).asLong()));
+  private static String time(long seconds) {
+    return Words.rounded(Duration.ofSeconds(seconds));
   }
 }
