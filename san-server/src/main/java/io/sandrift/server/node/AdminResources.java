@@ -503,7 +503,7 @@ final class AdminResources {
         new LoadResource(load, this::isSheddingSessions, load::trend, load::nodeReports),
         parts.add(
             new EventsResource(
-                () -> LoadResource.view(load.get(), this::isSheddingSessions, false),
+                () -> LoadResource.summary(load.get(), this::isSheddingSessions),
                 new ChangeCounters(storage.zookeeper(), distribution.lists()::stamp)::now)),
         new DashboardResource(),
         new MetricsResource(

@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.fault.FaultHandler;
@@ -9,6 +8,8 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.EventStream;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.monitoring.LoadView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
   /** Lets this server's caches receive a change before listeners ask for it. */
   private static final long SETTLE_MILLIS = 200;
 
-  private final Supplier<? extends JsonNode> load;
+  private final Supplier<LoadView> load;
   private final Supplier<CompletableFuture<Map<String, Long>>> stamps;
 
   /** The listeners that want changes, with the stamps that each was sent last. */
@@ -50,7 +51,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
    * @param stamps for each subject a number that differs after a change
    */
   public EventsResource(
-      Supplier<? extends JsonNode> load, Supplier<CompletableFuture<Map<String, Long>>> stamps) {
+      Supplier<LoadView> load, Supplier<CompletableFuture<Map<String, Long>>> stamps) {
     this.load = load;
     this.stamps = stamps;
   }
@@ -98,7 +99,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
 
   private void sendEvents() {
     try {
-      String text = load.get().toString();
+      String text = AnswerJson.write(load.get()).toString();
       listeners.forEach(stream -> stream.send("load", text));
       if (!sent.isEmpty()) {
         stamps

@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.sample.Impairment;
@@ -21,11 +18,18 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.monitoring.alert.LoadFindings;
+import io.sandrift.volume.api.monitoring.LoadHistoryView;
+import io.sandrift.volume.api.monitoring.LoadView;
+import io.sandrift.volume.api.monitoring.NodeLoadView;
+import io.sandrift.volume.api.monitoring.ServerLoadView;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/load}: reports the current load of all servers and its recent history, as this
@@ -59,15 +63,7 @@ public final class LoadResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     routes
         .link("load", "/v1/load")
-        .get(
-            "/v1/load",
-            Role.VIEWER,
-            exchange -> {
-              ObjectNode view = view(load.get(), isAside, exchange.flag("details"));
-              ArrayNode list = view.putArray("nodes");
-              nodes.get().forEach(node -> list.add(node(node)));
-              exchange.answer(view);
-            })
+        .get("/v1/load", Role.VIEWER, exchange -> exchange.answer(view(exchange.flag("details"))))
         .get(
             "/v1/load/history",
             Role.VIEWER,
@@ -77,177 +73,185 @@ public final class LoadResource implements AdminResource {
             });
   }
 
+  private LoadView view(boolean hasDetails) {
+    return view(
+        load.get(), isAside, hasDetails, nodes.get().stream().map(LoadResource::node).toList());
+  }
+
   /**
-   * The load as JSON.
+   * The load for the event {@code load}, without details and nodes.
    *
    * @param isAside whether the planner, rather than an administrator's drain, is keeping sessions
    *     off a server
-   * @param hasDetails with each server's heaviest resources and sessions
    */
-  public static ObjectNode view(SystemLoad load, Predicate<ServerId> isAside, boolean hasDetails) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("at", load.at().toString())
-            .put("mean", rounded(load.mean()))
-            .put("max", rounded(load.max()))
-            .put("imbalance", rounded(load.imbalance()));
-    ArrayNode servers = view.putArray("servers");
-    load.servers()
-        .values()
-        .forEach(server -> servers.add(server(server, isAside.test(server.server()), hasDetails)));
-    return view;
+  public static LoadView summary(SystemLoad load, Predicate<ServerId> isAside) {
+    return view(load, isAside, false, null);
   }
 
-  private static ObjectNode server(ServerLoad server, boolean isAside, boolean hasDetails) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("server", server.server().value())
-            .put("liveness", lowerCase(server.liveness()))
-            .put("draining", server.isDraining() && !isAside);
-    if (isAside) {
-      view.put("aside", true);
-    }
-    server.services().stream().sorted().forEach(view.putArray("services")::add);
-    view.put("heardAt", server.heardAt().toString())
-        .put("pressure", rounded(server.pressure().value()))
-        .put("predicted", rounded(server.predicted()))
-        .put("limitedBy", lowerCase(server.pressure().largest()));
-    ObjectNode parts = view.putObject("parts");
+  private static LoadView view(
+      SystemLoad load,
+      Predicate<ServerId> isAside,
+      boolean hasDetails,
+      @Nullable List<NodeLoadView> nodes) {
+    List<ServerLoadView> servers =
+        load.servers().values().stream()
+            .map(server -> server(server, isAside.test(server.server()), hasDetails))
+            .toList();
+    return new LoadView(
+        load.at(),
+        rounded(load.mean()),
+        rounded(load.max()),
+        rounded(load.imbalance()),
+        servers,
+        nodes);
+  }
+
+  private static ServerLoadView server(ServerLoad server, boolean isAside, boolean hasDetails) {
+    Map<String, Double> parts = new LinkedHashMap<>();
     for (Pressure.Part part : Pressure.Part.values()) {
       parts.put(lowerCase(part), rounded(server.pressure().parts().getOrDefault(part, 0.0)));
     }
-    view.put("sessions", server.sessions());
     Sample sample = server.sample();
-    if (sample == null) {
-      return view;
-    }
-    view.put("inFlight", rounded(sample.inFlight()))
-        .put("knee", rounded(sample.knee()))
-        .put("readsPerSecond", rounded(sample.readsPerSecond()))
-        .put("writesPerSecond", rounded(sample.writesPerSecond()))
-        .put("readBytesPerSecond", Math.round(sample.readBytesPerSecond()))
-        .put("writtenBytesPerSecond", Math.round(sample.writtenBytesPerSecond()))
-        .put("latencyP50Micros", rounded(sample.latencyP50Micros()))
-        .put("latencyP99Micros", rounded(sample.latencyP99Micros()))
-        .put("unloadedP99Micros", rounded(sample.unloadedP99Micros()))
-        .put("cpu", rounded(sample.cpu()))
-        .put("network", rounded(sample.network()))
-        .put("dirtyBytes", sample.dirtyBytes())
-        .put("flushMillis", rounded(sample.flushMillis()))
-        .put("storeStalled", rounded(sample.storeStalled()))
-        .put("gcPause", rounded(sample.gcPause()))
-        .put("usedBytes", sample.usedBytes())
-        .put("capacityBytes", sample.capacityBytes());
+    Sample detailed = hasDetails ? sample : null;
+    return new ServerLoadView(
+        server.server().value(),
+        lowerCase(server.liveness()),
+        server.isDraining() && !isAside,
+        isAside ? true : null,
+        server.services().stream().sorted().toList(),
+        server.heardAt(),
+        rounded(server.pressure().value()),
+        rounded(server.predicted()),
+        lowerCase(server.pressure().largest()),
+        parts,
+        server.sessions(),
+        sample == null ? null : measurements(sample),
+        sample == null ? null : waits(sample),
+        sample == null ? null : impairment(server),
+        detailed == null
+            ? null
+            : detailed.resources().stream().map(LoadResource::resource).toList(),
+        detailed == null ? null : detailed.clients().stream().map(LoadResource::client).toList());
+  }
+
+  private static ServerLoadView.Measurements measurements(Sample sample) {
+    return new ServerLoadView.Measurements(
+        new ServerLoadView.Traffic(
+            rounded(sample.inFlight()),
+            rounded(sample.knee()),
+            rounded(sample.readsPerSecond()),
+            rounded(sample.writesPerSecond()),
+            Math.round(sample.readBytesPerSecond()),
+            Math.round(sample.writtenBytesPerSecond())),
+        new ServerLoadView.Latency(
+            rounded(sample.latencyP50Micros()),
+            rounded(sample.latencyP99Micros()),
+            rounded(sample.unloadedP99Micros())),
+        new ServerLoadView.Usage(
+            rounded(sample.cpu()),
+            rounded(sample.network()),
+            sample.dirtyBytes(),
+            rounded(sample.flushMillis()),
+            rounded(sample.storeStalled()),
+            rounded(sample.gcPause()),
+            sample.usedBytes(),
+            sample.capacityBytes()));
+  }
+
+  private static ServerLoadView.@Nullable Waits waits(Sample sample) {
     Waits waits = sample.waits();
-    if (waits != null) {
-      view.putObject("waits")
-          .put("linkMillis", rounded(waits.linkMillis()))
-          .put("peersMillis", rounded(waits.peersMillis()))
-          .put("diskMillis", rounded(waits.diskMillis()))
-          .put("processorMillis", rounded(waits.processorMillis()))
-          .put("failedShare", rounded(waits.failedShare()))
-          .put("onLink", rounded(waits.onLink()))
-          .put("heldByHosts", rounded(waits.heldByHosts()));
-    }
+    return waits == null
+        ? null
+        : new ServerLoadView.Waits(
+            rounded(waits.linkMillis()),
+            rounded(waits.peersMillis()),
+            rounded(waits.diskMillis()),
+            rounded(waits.processorMillis()),
+            rounded(waits.failedShare()),
+            rounded(waits.onLink()),
+            rounded(waits.heldByHosts()));
+  }
+
+  private static ServerLoadView.@Nullable Impairment impairment(ServerLoad server) {
     Impairment impairment = server.impairment();
-    if (impairment != null) {
-      view.putObject("impairment")
-          .put("cause", lowerCase(impairment.cause()))
-          .put("summary", LoadFindings.describe(server.server(), impairment));
-    }
-    if (hasDetails) {
-      ArrayNode resources = view.putArray("resources");
-      sample.resources().forEach(resource -> resources.add(resource(resource)));
-      ArrayNode clients = view.putArray("clients");
-      sample.clients().forEach(client -> clients.add(client(client)));
-    }
-    return view;
+    return impairment == null
+        ? null
+        : new ServerLoadView.Impairment(
+            lowerCase(impairment.cause()), LoadFindings.describe(server.server(), impairment));
   }
 
-  private static ObjectNode node(NodeReport node) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("node", node.node())
-            .put("at", node.at().toString())
-            .put("load", rounded(node.load()));
-    ArrayNode instances = view.putArray("instances");
-    for (InstanceRating instance : node.instances()) {
-      instances
-          .addObject()
-          .put("server", instance.instance().value())
-          .put("status", lowerCase(instance.status()))
-          .put("pressure", rounded(instance.pressure()))
-          .put("rating", rounded(instance.rating()));
-    }
-    ArrayNode intakes = view.putArray("intakes");
-    for (NodeIntake intake : node.intakes()) {
-      ServerId server = intake.intake();
-      intakes
-          .addObject()
-          .put("serviceClass", intake.service())
-          .put("server", server == null ? null : server.value())
-          .put("epoch", intake.epoch());
-    }
-    return view;
+  private static NodeLoadView node(NodeReport node) {
+    return new NodeLoadView(
+        node.node(),
+        node.at(),
+        rounded(node.load()),
+        node.instances().stream().map(LoadResource::instance).toList(),
+        node.intakes().stream().map(LoadResource::intake).toList());
   }
 
-  private static ObjectNode resource(ResourceLoad load) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("resource", load.resource())
-        .put("operationsPerSecond", rounded(load.operationsPerSecond()))
-        .put("bytesPerSecond", Math.round(load.bytesPerSecond()))
-        .put("queue", rounded(load.queue()));
+  private static NodeLoadView.Instance instance(InstanceRating instance) {
+    return new NodeLoadView.Instance(
+        instance.instance().value(),
+        lowerCase(instance.status()),
+        rounded(instance.pressure()),
+        rounded(instance.rating()));
   }
 
-  private static ObjectNode client(SessionLoad load) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("session", load.session())
-            .put("client", load.client())
-            .put("service", load.service())
-            .put("since", load.since().toString())
-            .put("operationsPerSecond", rounded(load.operationsPerSecond()))
-            .put("bytesPerSecond", Math.round(load.bytesPerSecond()))
-            .put("queue", rounded(load.queue()))
-            .put("linkMillis", rounded(load.linkMillis()))
-            .put("failedShare", rounded(load.failedShare()));
-    ObjectNode locality = view.putObject("locality");
+  private static NodeLoadView.Intake intake(NodeIntake intake) {
+    ServerId server = intake.intake();
+    return new NodeLoadView.Intake(
+        intake.service(), server == null ? null : server.value(), intake.epoch());
+  }
+
+  private static ServerLoadView.Resource resource(ResourceLoad load) {
+    return new ServerLoadView.Resource(
+        load.resource(),
+        rounded(load.operationsPerSecond()),
+        Math.round(load.bytesPerSecond()),
+        rounded(load.queue()));
+  }
+
+  private static ServerLoadView.Client client(SessionLoad load) {
+    Map<String, Double> locality = new LinkedHashMap<>();
     load.locality().forEach((server, share) -> locality.put(server.value(), rounded(share)));
-    return view;
+    return new ServerLoadView.Client(
+        load.session(),
+        load.client(),
+        load.service(),
+        load.since(),
+        rounded(load.operationsPerSecond()),
+        Math.round(load.bytesPerSecond()),
+        rounded(load.queue()),
+        rounded(load.linkMillis()),
+        rounded(load.failedShare()),
+        locality);
   }
 
-  private static ObjectNode history(List<TrendPoint> points, int most) {
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    ArrayNode list = view.putArray("points");
-    for (TrendPoint point : points.subList(Math.max(0, points.size() - most), points.size())) {
-      ObjectNode one =
-          list.addObject()
-              .put("at", point.at().toString())
-              .put("mean", rounded(point.mean()))
-              .put("max", rounded(point.max()))
-              .put("imbalance", rounded(point.imbalance()))
-              .put("sessions", point.sessions());
-      ObjectNode servers = one.putObject("servers");
-      point.servers().forEach((server, was) -> servers.set(server.value(), point(was)));
-    }
-    return view;
+  private static LoadHistoryView history(List<TrendPoint> points, int most) {
+    return new LoadHistoryView(
+        points.stream().skip(Math.max(0, points.size() - most)).map(LoadResource::point).toList());
   }
 
-  private static ObjectNode point(ServerPoint point) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("pressure", rounded(point.pressure().value()))
-            .put("operationsPerSecond", rounded(point.operationsPerSecond()))
-            .put("bytesPerSecond", Math.round(point.bytesPerSecond()));
-    ObjectNode parts = view.putObject("parts");
+  private static LoadHistoryView.Point point(TrendPoint point) {
+    Map<String, LoadHistoryView.Server> servers = new LinkedHashMap<>();
+    point.servers().forEach((server, was) -> servers.put(server.value(), point(was)));
+    return new LoadHistoryView.Point(
+        point.at(),
+        rounded(point.mean()),
+        rounded(point.max()),
+        rounded(point.imbalance()),
+        point.sessions(),
+        servers);
+  }
+
+  private static LoadHistoryView.Server point(ServerPoint point) {
+    Map<String, Double> parts = new LinkedHashMap<>();
     point.pressure().parts().forEach((part, value) -> parts.put(lowerCase(part), rounded(value)));
-    return view;
+    return new LoadHistoryView.Server(
+        rounded(point.pressure().value()),
+        rounded(point.operationsPerSecond()),
+        Math.round(point.bytesPerSecond()),
+        parts);
   }
 
   /** Rounds to three decimals, which exceeds the precision of the measurements. */

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.monitoring;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
@@ -11,8 +12,12 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.support.ServerReport;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.monitoring.ServerLogView;
+import io.sandrift.volume.api.monitoring.ServerSettingsView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -33,13 +38,15 @@ public final class ServerReportResource implements AdminResource {
   public ServerReportResource(ServerReport own, Supplier<List<Member>> members, PeerQueries peers) {
     this.members = members;
     this.peers = peers;
-    peers.serve(USAGE, (from, request) -> ServerReport.usage());
+    peers.serve(USAGE, (from, request) -> AnswerJson.write(ServerReport.usage()));
+    peers.serve(SETTINGS, (from, request) -> AnswerJson.write(settings(own)));
     peers.serve(
-        SETTINGS,
-        (from, request) -> Json.MAPPER.createObjectNode().set("settings", own.settings()));
-    peers.serve(
-        LOG,
-        (from, request) -> Json.MAPPER.createObjectNode().put("log", own.log(MAX_LOG_CHARACTERS)));
+        LOG, (from, request) -> AnswerJson.write(new ServerLogView(own.log(MAX_LOG_CHARACTERS))));
+  }
+
+  private static ServerSettingsView settings(ServerReport own) {
+    return new ServerSettingsView(
+        Json.MAPPER.convertValue(own.settings(), new TypeReference<Map<String, String>>() {}));
   }
 
   @Override

@@ -1,13 +1,12 @@
 package io.sandrift.server.admin.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.PeerQueries;
-import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.support.Redaction;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.monitoring.AlertList;
+import io.sandrift.volume.support.BundleManifest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.zip.ZipEntry;
@@ -28,19 +29,19 @@ final class SupportBundle {
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final ZipOutputStream zip = new ZipOutputStream(bytes, StandardCharsets.UTF_8);
-  private final ObjectNode manifest = JsonNodeFactory.instance.objectNode();
-  private final ArrayNode servers;
-  private final ArrayNode missing;
+  private final List<String> servers = new ArrayList<>();
+  private final List<BundleManifest.MissingPart> missing = new ArrayList<>();
   private final Set<String> asked = new HashSet<>();
+  private final ServerId maker;
+  private final Instant created;
   private final Redaction redaction;
   private final String name;
 
   SupportBundle(ServerId maker, Instant now, Redaction redaction) {
     this.redaction = redaction;
     this.name = "sandrift-support-" + STAMP.format(now);
-    manifest.put("created", now.toString()).put("madeBy", maker.value());
-    this.servers = manifest.putArray("servers");
-    this.missing = manifest.putArray("missing");
+    this.maker = maker;
+    this.created = now;
   }
 
   /** The name of the file without its ending, and of the one directory in it. */
@@ -63,24 +64,29 @@ final class SupportBundle {
     }
   }
 
-  /** Adds an answer of the API, after the servers. Its alerts name the servers that are down. */
+  /** Adds an answer of the API. */
   void addStatus(String file, JsonNode view) {
     write(file, redaction.json(view).toPrettyString());
-    for (JsonNode alert : view.path("alerts")) {
-      String server = alert.path("server").asText();
-      if (alert.path("name").asText().equals(AlertType.SERVER_DOWN.toString())
-          && asked.add(server)) {
+  }
+
+  /**
+   * Notes the servers that weren't asked because they are down. Call it after adding the others.
+   */
+  void addDownServers(AlertList alerts) {
+    for (String server : alerts.downServers()) {
+      if (asked.add(server)) {
         lacks("servers/" + server, "it isn't running; its log is in that machine's journal");
       }
     }
   }
 
   void lacks(String part, String reason) {
-    missing.addObject().put("part", part).put("reason", reason);
+    missing.add(new BundleManifest.MissingPart(part, reason));
   }
 
   byte[] finish() throws IOException {
-    write("manifest.json", redaction.json(manifest).toPrettyString());
+    BundleManifest manifest = new BundleManifest(created, maker.value(), servers, missing);
+    write("manifest.json", redaction.json(AnswerJson.write(manifest)).toPrettyString());
     zip.close();
     return bytes.toByteArray();
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.monitoring;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
@@ -12,11 +13,14 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.support.ServerReport;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.monitoring.AlertList;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -27,6 +31,7 @@ import java.util.stream.Stream;
  */
 public final class SupportResource implements AdminResource {
   private static final String TOPIC = "admin.support";
+  private static final String ALERTS = "/v1/alerts";
   private static final String LOG_FIELD = "mostLogCharacters";
   private static final int MAX_LOG_CHARACTERS = 1 << 20;
   private static final int MAX_LOG_CHARACTERS_IN_ALL = 16 << 20;
@@ -39,7 +44,7 @@ public final class SupportResource implements AdminResource {
   private static final List<String> STATUS =
       List.of(
           "/v1/cluster",
-          "/v1/alerts",
+          ALERTS,
           "/v1/audit?kind=all&limit=1000",
           "/v1/volumes?limit=1000",
           "/v1/sessions?limit=1000",
@@ -134,7 +139,11 @@ public final class SupportResource implements AdminResource {
         if (clock.instant().isAfter(end)) {
           throw new Problem(504, "the other answers took too long");
         }
-        routes.read(exchange, request).ifPresent(view -> bundle.addStatus(file, view));
+        Optional<JsonNode> answer = routes.read(exchange, request);
+        answer.ifPresent(view -> bundle.addStatus(file, view));
+        if (answer.isPresent() && request.equals(ALERTS)) {
+          bundle.addDownServers(AnswerJson.read(answer.get(), AlertList.class));
+        }
       } catch (Exception e) {
         FaultHandler.reportIfBug("Collecting a support bundle", e);
         bundle.lacks(file, e instanceof Problem ? String.valueOf(e.getMessage()) : e.toString());

@@ -1,9 +1,7 @@
 package io.sandrift.server.admin.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -15,6 +13,7 @@ import io.sandrift.server.monitoring.trend.Quantity;
 import io.sandrift.server.monitoring.trend.TrendFile;
 import io.sandrift.server.monitoring.trend.TrendReading;
 import io.sandrift.server.monitoring.trend.Trends;
+import io.sandrift.volume.api.monitoring.TrendsView;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +21,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -164,7 +165,7 @@ public final class TrendsResource implements AdminResource {
     return JsonNodeFactory.instance.binaryNode(rows.array());
   }
 
-  private static ObjectNode view(
+  private static TrendsView view(
       String server, long stepSeconds, NavigableMap<Long, TrendReading> readings) {
     List<Long> times =
         readings.isEmpty()
@@ -172,26 +173,24 @@ public final class TrendsResource implements AdminResource {
             : Stream.iterate(
                     readings.firstKey(), at -> at <= readings.lastKey(), at -> at + stepSeconds)
                 .toList();
-    ObjectNode view =
-        JsonNodeFactory.instance.objectNode().put("server", server).put("stepSeconds", stepSeconds);
-    times.forEach(view.putArray("at")::add);
-    ObjectNode series = view.putObject("series");
+    Map<String, List<@Nullable Number>> series = new LinkedHashMap<>();
     for (Quantity quantity : Quantity.ALL) {
-      ArrayNode values = series.putArray(quantity.field);
-      times.forEach(at -> append(values, quantity, readings.get(at)));
+      List<@Nullable Number> values = new ArrayList<>();
+      times.forEach(at -> values.add(value(quantity, readings.get(at))));
+      series.put(quantity.series.toString(), values);
     }
-    return view;
+    return new TrendsView(server, stepSeconds, times, series);
   }
 
-  private static void append(ArrayNode values, Quantity quantity, @Nullable TrendReading reading) {
+  private static @Nullable Number value(Quantity quantity, @Nullable TrendReading reading) {
     if (reading == null
         || (quantity.overTime == Quantity.Rule.BY_OPERATIONS
             && reading.get(Quantity.OPERATIONS) == 0)) {
-      values.addNull();
-    } else if (reading.get(quantity) >= 100) {
-      values.add(Math.round(reading.get(quantity)));
-    } else {
-      values.add(Math.round(reading.get(quantity) * 1000) / 1000.0);
+      return null;
     }
+    if (reading.get(quantity) >= 100) {
+      return Math.round(reading.get(quantity));
+    }
+    return Math.round(reading.get(quantity) * 1000) / 1000.0;
   }
 }

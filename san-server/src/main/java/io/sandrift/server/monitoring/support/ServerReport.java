@@ -9,6 +9,8 @@ import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.WorkerStats;
 import io.sandrift.server.monitoring.metrics.MachineStats;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.monitoring.ServerUsageView;
 import io.sandrift.volume.text.Words;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -87,15 +89,14 @@ public final class ServerReport {
   }
 
   /** The memory that this process uses, and the load of its machine. */
-  public static ObjectNode usage() {
+  public static ServerUsageView usage() {
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    return Json.MAPPER
-        .createObjectNode()
-        .put("processors", Runtime.getRuntime().availableProcessors())
-        .put("loadAverage", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
-        .put("heapUsedBytes", heap.getUsed())
-        .put("heapMaxBytes", heap.getMax())
-        .put("directBytes", MachineStats.directBytes());
+    return new ServerUsageView(
+        Runtime.getRuntime().availableProcessors(),
+        ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
+        heap.getUsed(),
+        heap.getMax(),
+        MachineStats.directBytes());
   }
 
   /** Leaves out the environment and the values of system properties, where passwords are usual. */
@@ -111,7 +112,7 @@ public final class ServerReport {
             .put("now", Instant.now().toString())
             .put("timeZone", ZoneId.systemDefault().toString())
             .put("uptimeSeconds", runtime.getUptime() / 1000);
-    view.setAll(usage());
+    view.setAll(AnswerJson.write(usage()));
     PROPERTIES.forEach(name -> view.put(name, System.getProperty(name)));
     ArrayNode options = view.putArray("javaOptions");
     for (String option : runtime.getInputArguments()) {

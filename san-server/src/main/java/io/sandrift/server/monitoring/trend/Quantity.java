@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.trend;
 
+import io.sandrift.volume.api.monitoring.TrendsView.Series;
 import java.util.List;
 
 /**
@@ -7,16 +8,16 @@ import java.util.List;
  * cluster. Their order is part of the files' format and of the servers' protocol.
  */
 public enum Quantity {
-  USED("usedBytes", Rule.LAST, Rule.SUM),
-  CAPACITY("capacityBytes", Rule.LAST, Rule.SUM),
-  PROMISED("promisedBytes", Rule.LAST, Rule.LAST),
-  OPERATIONS("operationsPerSecond", Rule.MEAN, Rule.SUM),
-  THROUGHPUT("bytesPerSecond", Rule.MEAN, Rule.SUM),
-  SESSIONS("sessions", Rule.MEAN, Rule.SUM),
-  PRESSURE("pressure", Rule.MEAN, Rule.MEAN),
-  PEAK_PRESSURE("peakPressure", Rule.MAX, Rule.MAX),
-  LATENCY_P50("latencyP50Micros", Rule.BY_OPERATIONS, Rule.BY_OPERATIONS),
-  LATENCY_P99("latencyP99Micros", Rule.BY_OPERATIONS, Rule.BY_OPERATIONS);
+  USED(Series.USED, Rule.LAST, Rule.SUM),
+  CAPACITY(Series.CAPACITY, Rule.LAST, Rule.SUM),
+  PROMISED(Series.PROVISIONED, Rule.LAST, Rule.LAST),
+  OPERATIONS(Series.OPERATIONS, Rule.MEAN, Rule.SUM),
+  THROUGHPUT(Series.THROUGHPUT, Rule.MEAN, Rule.SUM),
+  SESSIONS(Series.SESSIONS, Rule.MEAN, Rule.SUM),
+  PRESSURE(Series.PRESSURE, Rule.MEAN, Rule.MEAN),
+  PEAK_PRESSURE(Series.PEAK_PRESSURE, Rule.MAX, Rule.MAX),
+  LATENCY_P50(Series.LATENCY_P50, Rule.BY_OPERATIONS, Rule.BY_OPERATIONS),
+  LATENCY_P99(Series.LATENCY_P99, Rule.BY_OPERATIONS, Rule.BY_OPERATIONS);
 
   public static final List<Quantity> ALL = List.of(values());
 
@@ -30,12 +31,12 @@ public enum Quantity {
     BY_OPERATIONS
   }
 
-  public final String field;
+  public final Series series;
   public final Rule overTime;
   final Rule overServers;
 
-  Quantity(String field, Rule overTime, Rule overServers) {
-    this.field = field;
+  Quantity(Series series, Rule overTime, Rule overServers) {
+    this.series = series;
     this.overTime = overTime;
     this.overServers = overServers;
   }

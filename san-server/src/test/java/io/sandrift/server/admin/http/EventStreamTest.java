@@ -3,13 +3,14 @@ package io.sandrift.server.admin.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.monitoring.EventsResource;
+import io.sandrift.volume.api.monitoring.LoadView;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 class EventStreamTest {
   private final EventsResource events =
       new EventsResource(
-          JsonNodeFactory.instance::objectNode, () -> CompletableFuture.completedFuture(Map.of()));
+          () -> new LoadView(Instant.EPOCH, 0, 0, 1, List.of(), null),
+          () -> CompletableFuture.completedFuture(Map.of()));
   private final AdminServer server =
       OpenServers.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), List.of(events));
   private Socket viewer;

@@ -1,9 +1,11 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.monitoring.TrendsView;
+import io.sandrift.volume.api.monitoring.TrendsView.Series;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.TextTable;
 import java.time.Instant;
@@ -47,18 +49,19 @@ final class ClusterTrendsCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode trends =
+    Answer<TrendsView> trends =
         shared
             .connect()
             .get(
                 "/v1/trends?points="
                     + points
                     + AdminClient.parameter("server", server)
-                    + period.parameters());
-    shared.print(trends, () -> table(trends));
+                    + period.parameters(),
+                TrendsView.class);
+    shared.print(trends, ClusterTrendsCommand::table);
   }
 
-  private static TextTable table(JsonNode trends) {
+  private static TextTable table(TrendsView trends) {
     DoubleFunction<String> size = bytes -> new ByteSize(Math.round(bytes)).toString();
     DoubleFunction<String> count = number -> Long.toString(Math.round(number));
     DoubleFunction<String> ratio = value -> String.format(Locale.ROOT, "%.2f", value);
@@ -77,26 +80,26 @@ final class ClusterTrendsCommand implements Runnable {
                 "P50",
                 "P99")
             .onlyIfWide("CAPACITY", "PROVISIONED");
-    for (int i = 0; i < trends.path("at").size(); i++) {
+    for (int i = 0; i < trends.at().size(); i++) {
       table.row(
-          PeriodOptions.shown(Instant.ofEpochSecond(trends.path("at").path(i).asLong())),
-          cell(trends, "usedBytes", i, size),
-          cell(trends, "capacityBytes", i, size),
-          cell(trends, "promisedBytes", i, size),
-          cell(trends, "sessions", i, count),
-          cell(trends, "operationsPerSecond", i, count),
-          cell(trends, "bytesPerSecond", i, size),
-          cell(trends, "pressure", i, ratio),
-          cell(trends, "peakPressure", i, ratio),
-          cell(trends, "latencyP50Micros", i, latency),
-          cell(trends, "latencyP99Micros", i, latency));
+          PeriodOptions.shown(Instant.ofEpochSecond(trends.at().get(i))),
+          cell(trends, Series.USED, i, size),
+          cell(trends, Series.CAPACITY, i, size),
+          cell(trends, Series.PROVISIONED, i, size),
+          cell(trends, Series.SESSIONS, i, count),
+          cell(trends, Series.OPERATIONS, i, count),
+          cell(trends, Series.THROUGHPUT, i, size),
+          cell(trends, Series.PRESSURE, i, ratio),
+          cell(trends, Series.PEAK_PRESSURE, i, ratio),
+          cell(trends, Series.LATENCY_P50, i, latency),
+          cell(trends, Series.LATENCY_P99, i, latency));
     }
     return table;
   }
 
   private static String cell(
-      JsonNode trends, String series, int step, DoubleFunction<String> form) {
-    JsonNode value = trends.path("series").path(series).path(step);
-    return value.isNumber() ? form.apply(value.asDouble()) : "-";
+      TrendsView trends, Series series, int step, DoubleFunction<String> form) {
+    Number value = trends.value(series, step);
+    return value == null ? "-" : form.apply(value.doubleValue());
   }
 }

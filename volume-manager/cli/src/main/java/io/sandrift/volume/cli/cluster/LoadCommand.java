@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.monitoring.LoadView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,9 +36,11 @@ public final class LoadCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode load = shared.connect().get(details ? "/v1/load?details=true" : "/v1/load");
+    Answer<LoadView> answer =
+        shared.connect().get(details ? "/v1/load?details=true" : "/v1/load", LoadView.class);
+    LoadView load = answer.value();
     PrintWriter out = shared.out();
-    shared.print(load, () -> LoadViews.servers(load).onlyIfWide("IN FLIGHT", "KNEE"));
+    shared.print(answer.json(), () -> LoadViews.servers(load).onlyIfWide("IN FLIGHT", "KNEE"));
     if (shared.isTable()) {
       out.println(LoadViews.system(load));
       LoadViews.impairments(load).forEach(out::println);

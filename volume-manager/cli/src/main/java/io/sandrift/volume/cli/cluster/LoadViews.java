@@ -1,6 +1,9 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.monitoring.LoadView;
+import io.sandrift.volume.api.monitoring.NodeLoadView;
+import io.sandrift.volume.api.monitoring.ServerLoadView;
+import io.sandrift.volume.cli.Cells;
 import io.sandrift.volume.cli.TextTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +16,7 @@ final class LoadViews {
 
   private LoadViews() {}
 
-  static TextTable servers(JsonNode load) {
+  static TextTable servers(LoadView load) {
     TextTable table =
         TextTable.headed(
             "SERVER",
@@ -28,85 +31,82 @@ final class LoadViews {
             "MB/S",
             "P99",
             "CPU");
-    for (JsonNode server : load.path("servers")) {
-      double pressure = server.path("pressure").asDouble();
+    for (ServerLoadView server : load.servers()) {
+      ServerLoadView.Measurements measured = server.measuredOrZero();
+      ServerLoadView.Traffic traffic = measured.traffic();
       table.row(
-          server.path("server").asText(),
+          server.server(),
           state(server),
-          decimals(pressure, 2),
-          bar(pressure),
-          pressure > 0 ? server.path("limitedBy").asText() : "-",
-          server.path("sessions").asText("0"),
-          decimals(server.path("inFlight").asDouble(), 1),
-          decimals(server.path("knee").asDouble(), 0),
-          decimals(
-              server.path("readsPerSecond").asDouble() + server.path("writesPerSecond").asDouble(),
-              0),
-          decimals(
-              (server.path("readBytesPerSecond").asDouble()
-                      + server.path("writtenBytesPerSecond").asDouble())
-                  / 1e6,
-              1),
-          millis(server.path("latencyP99Micros").asDouble()),
-          decimals(100 * server.path("cpu").asDouble(), 0) + "%");
+          decimals(server.pressure(), 2),
+          bar(server.pressure()),
+          server.pressure() > 0 ? server.limitedBy() : "-",
+          Integer.toString(server.sessions()),
+          decimals(traffic.inFlight(), 1),
+          decimals(traffic.knee(), 0),
+          decimals(traffic.readsPerSecond() + traffic.writesPerSecond(), 0),
+          decimals((traffic.readBytesPerSecond() + traffic.writtenBytesPerSecond()) / 1e6, 1),
+          millis(measured.latency().latencyP99Micros()),
+          decimals(100 * measured.usage().cpu(), 0) + "%");
     }
     return table;
   }
 
-  static TextTable nodes(JsonNode load) {
+  static TextTable nodes(LoadView load) {
     TextTable table = TextTable.headed("NODE", "LOAD", "INSTANCE", "STATUS", "RATING", "INTAKE OF");
-    for (JsonNode node : load.path("nodes")) {
-      for (JsonNode instance : node.path("instances")) {
+    if (load.nodes() == null) {
+      return table;
+    }
+    for (NodeLoadView node : load.nodes()) {
+      for (NodeLoadView.Instance instance : node.instances()) {
         table.row(
-            node.path("node").asText(),
-            decimals(node.path("load").asDouble(), 2),
-            instance.path("server").asText(),
-            instance.path("status").asText(),
-            decimals(instance.path("rating").asDouble(), 2),
-            intakeOf(node, instance.path("server").asText()));
+            node.node(),
+            decimals(node.load(), 2),
+            instance.server(),
+            instance.status(),
+            decimals(instance.rating(), 2),
+            intakeOf(node, instance.server()));
       }
     }
     return table;
   }
 
   /** The service classes of which an instance is the intake, according to its node's own list. */
-  private static String intakeOf(JsonNode node, String instance) {
-    List<String> classes = new ArrayList<>();
-    for (JsonNode intake : node.path("intakes")) {
-      if (intake.path("server").asText().equals(instance)) {
-        classes.add(intake.path("serviceClass").asText());
-      }
-    }
-    return classes.isEmpty() ? "-" : String.join(", ", classes);
+  private static String intakeOf(NodeLoadView node, String instance) {
+    return Cells.joined(
+        node.intakes().stream()
+            .filter(intake -> instance.equals(intake.server()))
+            .map(NodeLoadView.Intake::serviceClass)
+            .toList(),
+        ", ");
   }
 
-  static String system(JsonNode load) {
+  static String system(LoadView load) {
     return "System: mean pressure "
-        + decimals(load.path("mean").asDouble(), 2)
+        + decimals(load.mean(), 2)
         + ", largest "
-        + decimals(load.path("max").asDouble(), 2)
+        + decimals(load.max(), 2)
         + ", imbalance "
-        + decimals(load.path("imbalance").asDouble(), 2)
+        + decimals(load.imbalance(), 2)
         + " (1 is balanced)";
   }
 
   /** One line for each server that serves worse than the others. */
-  static List<String> impairments(JsonNode load) {
+  static List<String> impairments(LoadView load) {
     List<String> lines = new ArrayList<>();
-    for (JsonNode server : load.path("servers")) {
-      if (server.has("impairment")) {
-        lines.add("Impaired: " + server.path("impairment").path("summary").asText());
+    for (ServerLoadView server : load.servers()) {
+      if (server.impairment() != null) {
+        lines.add("Impaired: " + server.impairment().summary());
       }
     }
     return lines;
   }
 
-  private static String state(JsonNode server) {
-    String liveness = ServerState.inWords(server.path("liveness"));
-    if (server.path("aside").asBoolean()) {
+  private static String state(ServerLoadView server) {
+    String liveness = ServerState.inWords(server.liveness());
+    if (Boolean.TRUE.equals(server.aside())) {
       return liveness + ", aside";
     }
-    return server.path("draining").asBoolean() ? liveness + ", draining" : liveness;
+    return server.draining() ? liveness + ", draining" : liveness;
   }
 
   private static String bar(double pressure) {

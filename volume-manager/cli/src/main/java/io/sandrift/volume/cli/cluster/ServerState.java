@@ -10,9 +10,13 @@ final class ServerState {
   private ServerState() {}
 
   static String inWords(JsonNode value) {
-    return switch (value.asText()) {
+    return inWords(value.asText());
+  }
+
+  static String inWords(String value) {
+    return switch (value) {
       case "gone", "dead" -> "down";
-      default -> value.asText();
+      default -> value;
     };
   }
 }

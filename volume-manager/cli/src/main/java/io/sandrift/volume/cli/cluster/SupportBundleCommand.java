@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli.cluster;
 
-import static io.sandrift.volume.cli.Cells.listed;
 import static io.sandrift.volume.cli.Cells.size;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,10 +7,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.files.FileFailure;
+import io.sandrift.volume.support.BundleManifest;
+import io.sandrift.volume.text.Words;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +70,8 @@ public final class SupportBundleCommand implements Runnable {
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       Files.write(file, zip);
       JsonNode result = manifest.content.put("file", file.toString()).put("bytes", zip.length);
-      shared.print(result, () -> table(result));
+      shared.print(
+          result, () -> table(Answer.of(result, BundleManifest.class).value(), file, zip.length));
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.FAILURE, "the bundle is not saved: " + FileFailure.describe(e), e);
@@ -88,14 +91,14 @@ public final class SupportBundleCommand implements Runnable {
     throw new IOException("the server's answer is incomplete; repeat");
   }
 
-  private static TextTable table(JsonNode result) {
+  private static TextTable table(BundleManifest manifest, Path file, long bytes) {
     TextTable table =
         TextTable.ofPairs()
-            .row("File", result.path("file").asText())
-            .row("Size", size(result, "bytes"))
-            .row("Servers", listed(result.path("servers")));
-    for (JsonNode part : result.path("missing")) {
-      table.row("Missing", part.path("part").asText() + ": " + part.path("reason").asText());
+            .row("File", file.toString())
+            .row("Size", size(bytes))
+            .row("Servers", Words.listed(manifest.servers()));
+    for (BundleManifest.MissingPart part : manifest.missing()) {
+      table.row("Missing", part.part() + ": " + part.reason());
     }
     return table;
   }

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.task.Daemons;
+import io.sandrift.volume.api.monitoring.LoadView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.CommandFailure;
@@ -69,7 +69,7 @@ public final class TopCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     // A failure of the first request ends the command, as for any other command, because
     // the address may be wrong.
-    JsonNode first = client.get("/v1/load");
+    LoadView first = client.get("/v1/load", LoadView.class).value();
     if (once) {
       draw(out, first);
       return;
@@ -92,9 +92,9 @@ public final class TopCommand implements Runnable {
     }
   }
 
-  private void show(AdminClient client, PrintWriter out, JsonNode first, boolean isTerminal)
+  private void show(AdminClient client, PrintWriter out, LoadView first, boolean isTerminal)
       throws InterruptedException {
-    JsonNode load = first;
+    LoadView load = first;
     String trouble = "";
     do {
       if (isTerminal) {
@@ -111,7 +111,7 @@ public final class TopCommand implements Runnable {
         return;
       }
       try {
-        load = client.get("/v1/load");
+        load = client.get("/v1/load", LoadView.class).value();
         trouble = "";
       } catch (CommandFailure e) {
         trouble = "! what follows is old: " + e.getMessage();
@@ -119,7 +119,7 @@ public final class TopCommand implements Runnable {
     } while (!out.checkError());
   }
 
-  private static void draw(PrintWriter out, JsonNode load) {
+  private static void draw(PrintWriter out, LoadView load) {
     out.println(LoadViews.system(load));
     out.println();
     LoadViews.servers(load).print(out);
