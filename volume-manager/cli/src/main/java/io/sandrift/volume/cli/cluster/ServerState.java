@@ -10,9 +10,13 @@ final class ServerState {
   private ServerState() {}
 
   static String inWords(OpenEnum<?> value) {
-    return switch (value.text()) {
+    return inWords(value.text());
+  }
+
+  static String inWords(String value) {
+    return switch (value) {
       case "gone", "dead" -> "down";
-      default -> value.text();
+      default -> value;
     };
   }
 }
