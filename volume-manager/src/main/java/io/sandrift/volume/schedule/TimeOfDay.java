@@ -2,7 +2,6 @@ package io.sandrift.volume.schedule;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.text.Words;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -92,11 +91,6 @@ public record TimeOfDay(LocalTime at, ZoneId zone) {
 
   public boolean isDefault() {
     return equals(MIDNIGHT_UTC);
-  }
-
-  /** Adds the API's fields. The default adds none, so older servers accept the object as it is. */
-  public ObjectNode addTo(ObjectNode view) {
-    return isDefault() ? view : view.put("at", at.toString()).put("zone", zone.getId());
   }
 
   @JsonValue

@@ -1,11 +1,9 @@
 package io.sandrift.server.admin.backups;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.Backups;
-import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.catalog.ByteSize;
@@ -48,11 +46,7 @@ public final class BackupOperations implements OperationSource {
     return new Listing(job.stream().map(BackupOperations::operation).toList(), List.of());
   }
 
-  static ObjectNode view(BackupJob job) {
-    return AnswerJson.write(operation(job));
-  }
-
-  private static OperationView operation(BackupJob job) {
+  static OperationView operation(BackupJob job) {
     BackupJob.Order order = job.order();
     OperationView.BackupWork work =
         new OperationView.BackupWork(

@@ -1,36 +1,44 @@
 package io.sandrift.server.admin.backups;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.backup.BackupCoverage;
 import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.backup.BackupIndex;
+import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.BackupStatus;
 import io.sandrift.server.backup.BackupTarget;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.backup.DeletedVolumeBackups;
+import io.sandrift.server.backup.RestorePlan;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Standby;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupScheduleView;
+import io.sandrift.volume.api.backups.BackupStatusView;
+import io.sandrift.volume.api.backups.BackupTargetView;
+import io.sandrift.volume.api.backups.BackupView;
+import io.sandrift.volume.api.backups.ExpirationView;
+import io.sandrift.volume.api.backups.StandbyView;
+import io.sandrift.volume.api.snapshots.StartTime;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.PieceCounts;
 import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.transfer.PieceRanges;
-import io.sandrift.volume.catalog.Labels;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the admin API's JSON for backup targets, schedules, backups and standby volumes (disaster
- * recovery copies that apply each new backup of another volume). The JSON never contains a secret.
+ * Builds the admin API's views of backup targets, schedules, backups and standby volumes (disaster
+ * recovery copies that apply each new backup of another volume). They never contain a secret.
  */
 final class BackupViews {
 
@@ -40,171 +48,168 @@ final class BackupViews {
     this.backups = backups;
   }
 
-  private static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
-  }
-
-  static <T> ArrayNode list(List<T> items, Function<T, ObjectNode> view) {
-    return JsonNodeFactory.instance.arrayNode().addAll(items.stream().map(view).toList());
-  }
-
-  ObjectNode status(Instant now) {
-    ObjectNode view = object();
+  BackupStatusView status(Instant now) {
     BackupHealth health = backups.health();
-    view.set("targets", list(backups.targets().all(), BackupViews::target));
-    view.set("schedules", list(backups.schedules(), this::schedule));
-    view.set("volumes", list(health.coverages(), coverage -> coverage(coverage, now)));
-    view.set("paused", list(health.paused(), BackupViews::scheduled));
-    ArrayNode without = view.putArray("withoutBackup");
-    health.withoutBackup().forEach(volume -> without.add(volume.name().value()));
-    view.set("standbys", list(backups.restores().standbys(), this::standby));
-    view.set(
-        "jobs",
-        list(
-            backups.jobs().stream().filter(job -> !job.hasEnded()).toList(),
-            BackupOperations::view));
-    return view;
+    return new BackupStatusView(
+        backups.targets().all().stream().map(target -> target(target, List.of())).toList(),
+        backups.schedules().stream().map(this::schedule).toList(),
+        health.coverages().stream().map(coverage -> health(coverage, now)).toList(),
+        health.paused().stream().map(BackupViews::coverage).toList(),
+        health.withoutBackup().stream().map(volume -> volume.name().value()).toList(),
+        backups.restores().standbys().stream()
+            .map(standby -> standby(standby, standby.applied(), null))
+            .toList(),
+        jobs(backups.jobs().stream().filter(job -> !job.hasEnded()).toList()));
   }
 
-  static ObjectNode target(BackupTarget target) {
-    ObjectNode view =
-        object()
-            .put("name", target.name())
-            .put("url", target.location().url())
-            .put("endpoint", target.location().endpoint())
-            .put("encrypted", target.encrypted())
-            .put("writable", target.writable());
-    Optional<ImmutableStore.Terms> locks = Optional.ofNullable(target.locks());
-    locks
-        .filter(its -> its.seconds() > 0)
-        .ifPresent(its -> view.put("immutableSeconds", its.seconds()));
-    locks.map(ImmutableStore.Terms::asOf).ifPresent(asOf -> view.put("asOf", time(asOf)));
-    return target.collectionFailure().isEmpty()
-        ? view
-        : view.put("lastError", target.collectionFailure());
+  static List<BackupJobView> jobs(List<BackupJob> jobs) {
+    return jobs.stream()
+        .map(job -> new BackupJobView(BackupOperations.operation(job), null, null, null))
+        .toList();
   }
 
-  ObjectNode schedule(BackupSchedule schedule) {
-    ObjectNode view = object().put("id", schedule.id()).put("target", schedule.target());
-    switch (schedule.scope()) {
-      case VOLUME -> view.put("volume", backups.health().nameOf(schedule.selector()));
-      case CLASS -> view.put("serviceClass", schedule.selector());
-      case LABEL -> view.put("label", schedule.selector());
-    }
-    view.set(
-        "rules",
-        list(
-            schedule.rules(),
-            rule ->
-                rule.start()
-                    .addTo(
-                        object().put("every", rule.every().toString()).put("keep", rule.keep()))));
-    Optional.ofNullable(schedule.verifyEvery())
-        .ifPresent(every -> view.put("verifyEvery", every.toString()));
-    return view.put("bytesPerSecond", schedule.bytesPerSecond());
+  static BackupTargetView target(BackupTarget target, List<String> warnings) {
+    ImmutableStore.Terms locks = target.locks();
+    return new BackupTargetView(
+        target.name(),
+        target.location().url(),
+        target.location().endpoint(),
+        target.encrypted(),
+        target.writable(),
+        locks != null && locks.seconds() > 0 ? locks.seconds() : null,
+        locks == null ? null : timeIfKnown(locks.asOf()),
+        target.collectionFailure().isEmpty() ? null : target.collectionFailure(),
+        warnings);
   }
 
-  /** A volume's schedules at one target, and its newest backup there. */
-  private static ObjectNode scheduled(BackupCoverage coverage) {
+  BackupScheduleView schedule(BackupSchedule schedule) {
+    String selector = schedule.selector();
+    BackupScheduleView.Scope scope =
+        switch (schedule.scope()) {
+          case VOLUME ->
+              new BackupScheduleView.Scope(backups.health().nameOf(selector), null, null);
+          case CLASS -> new BackupScheduleView.Scope(null, selector, null);
+          case LABEL -> new BackupScheduleView.Scope(null, null, selector);
+        };
+    return new BackupScheduleView(
+        schedule.id(),
+        schedule.target(),
+        scope,
+        schedule.rules().stream().map(BackupViews::rule).toList(),
+        Objects.toString(schedule.verifyEvery(), null),
+        schedule.bytesPerSecond(),
+        null);
+  }
+
+  private static BackupScheduleView.Rule rule(RetentionRule rule) {
+    return new BackupScheduleView.Rule(
+        rule.every().toString(), rule.keep(), StartTime.unlessDefault(rule.start()));
+  }
+
+  private static BackupStatusView.Coverage coverage(BackupCoverage coverage) {
     BackupStatus status = coverage.status();
-    ObjectNode view =
-        object().put("volume", coverage.volume().name().value()).put("target", status.target());
-    coverage.schedules().stream().map(BackupSchedule::id).forEach(view.putArray("schedules")::add);
-    coverage.every().ifPresent(every -> view.put("every", every.toString()));
-    Optional.ofNullable(status.newest())
-        .ifPresent(newest -> view.put("newest", newest.id()).put("taken", time(newest.taken())));
-    Optional.ofNullable(status.verified().at()).ifPresent(at -> view.put("verified", time(at)));
-    return view;
+    var newest = status.newest();
+    return new BackupStatusView.Coverage(
+        coverage.volume().name().value(),
+        status.target(),
+        coverage.schedules().stream().map(BackupSchedule::id).toList(),
+        coverage.every().map(Object::toString).orElse(null),
+        newest == null ? null : newest.id(),
+        newest == null ? null : time(newest.taken()),
+        timeIfKnown(status.verified().at()));
   }
 
-  private ObjectNode coverage(BackupCoverage coverage, Instant now) {
-    ObjectNode view =
-        scheduled(coverage)
-            .put("overdue", coverage.isOverdue(now))
-            .put("loss", backups.health().hasLoss(coverage))
-            .put("damaged", coverage.status().verified().damaged().size());
-    coverage
-        .failure(now)
-        .or(coverage::verificationFailure)
-        .ifPresent(failure -> view.put("lastError", failure.reason()));
-    return view;
+  private BackupStatusView.VolumeHealth health(BackupCoverage coverage, Instant now) {
+    return new BackupStatusView.VolumeHealth(
+        coverage(coverage),
+        coverage.isOverdue(now),
+        backups.health().hasLoss(coverage),
+        coverage.status().verified().damaged().size(),
+        coverage
+            .failure(now)
+            .or(coverage::verificationFailure)
+            .map(failure -> failure.reason())
+            .orElse(null));
   }
 
-  ObjectNode standby(Standby standby) {
-    ObjectNode view =
-        object()
-            .put("volume", backups.health().nameOf(standby.volume().toString()))
-            .put("target", standby.target());
-    Optional.ofNullable(standby.applied())
-        .ifPresent(
-            applied -> view.put("backup", applied.backup()).put("taken", time(applied.taken())));
-    Optional.ofNullable(standby.behind()).ifPresent(reason -> view.put("behind", reason));
-    Optional.ofNullable(standby.failure())
-        .ifPresent(failure -> view.put("lastError", failure.reason()));
-    return view;
+  StandbyView promoted(Restores.Promoted promoted) {
+    return standby(promoted.last(), promoted.backup(), promoted.warnings());
   }
 
-  ObjectNode promoted(Restores.Promoted promoted) {
-    ObjectNode view =
-        standby(promoted.last())
-            .put("backup", promoted.backup().backup())
-            .put("taken", time(promoted.backup().taken()));
-    promoted.warnings().forEach(view.putArray("warnings")::add);
-    return view;
+  private StandbyView standby(
+      Standby standby, Standby.@Nullable Applied applied, @Nullable List<String> warnings) {
+    return new StandbyView(
+        backups.health().nameOf(standby.volume().toString()),
+        standby.target(),
+        applied == null ? null : applied.backup(),
+        applied == null ? null : time(applied.taken()),
+        standby.behind(),
+        standby.failure() == null ? null : standby.failure().reason(),
+        warnings);
   }
 
-  ObjectNode backup(String target, BackupIndex.Entry entry) {
+  BackupView backup(String target, BackupIndex.Entry entry) {
     BackupName name = entry.name();
     BackupRoot root = entry.root();
-    ObjectNode view = object().put("id", name.id()).put("volumeId", name.volume());
     if (root == null) {
-      return view.put("volume", name.volume()).put("damage", "its root");
+      return new BackupView(name.id(), name.volume(), name.volume(), null, "its root", false, null);
     }
-    view.put("volume", root.volumeName())
-        .put("taken", time(root.taken()))
-        .put("sizeBytes", root.sizeBytes())
-        .put("scheduled", root.scheduled());
-    view.set(Labels.FIELD, root.labels().json());
     PieceCounts amounts = root.amounts();
-    if (amounts != null) {
-      view.put("heldBytes", Math.min(root.sizeBytes(), amounts.held() * Repository.PIECE_BYTES))
-          .put("addedBytes", Math.min(root.sizeBytes(), amounts.added() * Repository.PIECE_BYTES));
-    }
-    if (entry.lockedUntil().isAfter(Instant.EPOCH)) {
-      view.put("lockedUntil", time(entry.lockedUntil()));
-    }
-    if (root.followsLoss()) {
-      view.put("lossAfter", root.beforeLoss());
-    }
     String present = backups.health().nameOf(name.volume());
-    if (!present.equals(name.volume()) && !present.equals(root.volumeName())) {
-      view.put("renamedTo", present);
-    }
+    boolean isRenamed = !present.equals(name.volume()) && !present.equals(root.volumeName());
     BackupStatus status = backups.status(target, name.volume());
-    Optional.ofNullable(status.verified().times().get(name.id()))
-        .ifPresent(at -> view.put("verified", time(at)));
-    PieceRanges damage = status.damageOf(name.id());
-    return damage.hasAny() ? view.put("damage", damage.describe(root.sizeBytes())) : view;
+    BackupView.Details details =
+        new BackupView.Details(
+            time(root.taken()),
+            root.sizeBytes(),
+            root.scheduled(),
+            root.labels().values(),
+            amounts == null ? null : bytes(root, amounts.held()),
+            amounts == null ? null : bytes(root, amounts.added()),
+            entry.lockedUntil().isAfter(Instant.EPOCH) ? time(entry.lockedUntil()) : null,
+            root.followsLoss() ? root.beforeLoss() : null,
+            isRenamed ? present : null,
+            timeIfKnown(status.verified().times().get(name.id())));
+    PieceRanges damaged = status.damageOf(name.id());
+    String damage = damaged.hasAny() ? damaged.describe(root.sizeBytes()) : null;
+    return new BackupView(
+        name.id(), name.volume(), root.volumeName(), details, damage, false, null);
   }
 
-  private static String time(Instant moment) {
-    return moment.truncatedTo(ChronoUnit.SECONDS).toString();
+  BackupView step(String target, RestorePlan.Step step) {
+    BackupView.State state =
+        switch (step.state()) {
+          case MISSING -> BackupView.State.MISSING;
+          case RESTORING -> BackupView.State.RESTORING;
+          case SKIPPED -> BackupView.State.SKIPPED;
+          case UNCLEAR -> BackupView.State.UNCLEAR;
+        };
+    return backup(target, step.backup())
+        .with(new BackupView.Step(OpenEnum.of(state), step.detail()));
+  }
+
+  private static long bytes(BackupRoot root, long pieces) {
+    return Math.min(root.sizeBytes(), pieces * Repository.PIECE_BYTES);
+  }
+
+  private static Instant time(Instant moment) {
+    return moment.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private static @Nullable Instant timeIfKnown(@Nullable Instant moment) {
+    return moment == null ? null : time(moment);
   }
 
   /** One row for each volume, since its backups expire together. */
-  static ObjectNode expired(DeletedVolumeBackups.Expired expired) {
-    Map<String, ObjectNode> volumes = new LinkedHashMap<>();
+  static ExpirationView expired(DeletedVolumeBackups.Expired expired, boolean isDryRun) {
+    Map<String, ExpirationView.ExpiredVolume> volumes = new LinkedHashMap<>();
     for (BackupRoot root : expired.backups()) {
-      ObjectNode row =
-          volumes.computeIfAbsent(
-              root.name().volume(),
-              id -> JsonNodeFactory.instance.objectNode().put("volumeId", id));
-      row.put("volume", root.volumeName())
-          .put("backups", row.path("backups").asInt() + 1)
-          .put("newest", root.name().id());
+      String id = root.name().volume();
+      ExpirationView.ExpiredVolume earlier = volumes.get(id);
+      int count = earlier == null ? 1 : earlier.backups() + 1;
+      volumes.put(
+          id, new ExpirationView.ExpiredVolume(id, root.volumeName(), count, root.name().id()));
     }
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    view.putArray("volumes").addAll(volumes.values());
-    return view.put("remaining", expired.remaining());
+    return new ExpirationView(List.copyOf(volumes.values()), expired.remaining(), isDryRun);
   }
 }

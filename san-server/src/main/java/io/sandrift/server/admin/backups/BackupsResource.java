@@ -1,8 +1,6 @@
 package io.sandrift.server.admin.backups;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -24,6 +22,12 @@ import io.sandrift.server.backup.DeletedVolumeBackups;
 import io.sandrift.server.backup.ImmutabilityOptions;
 import io.sandrift.server.backup.RestorePlan;
 import io.sandrift.server.backup.Restores;
+import io.sandrift.volume.api.backups.BackupJobList;
+import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupList;
+import io.sandrift.volume.api.backups.BackupScheduleView;
+import io.sandrift.volume.api.backups.BackupView;
+import io.sandrift.volume.api.backups.RestorePlanView;
 import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -45,7 +49,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -176,9 +179,7 @@ public final class BackupsResource implements AdminResource {
                     key),
                 isReadOnly ? BackupTargets.Use.READ_ONLY : writing,
                 locks);
-    ObjectNode view = BackupViews.target(added.target());
-    added.warnings().forEach(view.withArray("warnings")::add);
-    exchange.answer(view);
+    exchange.answer(BackupViews.target(added.target(), added.warnings()));
   }
 
   private void removeTarget(Exchange exchange) {
@@ -212,14 +213,12 @@ public final class BackupsResource implements AdminResource {
         Comparator.comparing(
                 (BackupIndex.Entry entry) -> names.getOrDefault(entry.name().volume(), "~"))
             .thenComparing(entry -> entry.name().volume()));
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode rows = answer.putArray("backups");
+    List<BackupView> rows = new ArrayList<>();
     for (BackupIndex.Entry entry : entries) {
-      ObjectNode row = views.backup(target, entry);
-      rows.add(listed.incomplete().contains(entry.name()) ? row.put("incomplete", true) : row);
+      BackupView row = views.backup(target, entry);
+      rows.add(listed.incomplete().contains(entry.name()) ? row.asIncomplete() : row);
     }
-    listed.warning().ifPresent(warning -> answer.withArray("warnings").add(warning));
-    exchange.answer(answer);
+    exchange.answer(new BackupList(rows, listed.warning().stream().toList()));
   }
 
   private void create(Exchange exchange) {
@@ -272,29 +271,22 @@ public final class BackupsResource implements AdminResource {
                 .restores()
                 .beginInto(order, source, backup, into, () -> consumers.vacate(into, isForced));
     concerns(exchange, begun.job());
-    ObjectNode view = BackupOperations.view(begun.job());
-    Optional.ofNullable(begun.before()).ifPresent(name -> view.put("before", name.toString()));
-    begun.warnings().forEach(view.withArray("warnings")::add);
-    view.set(
-        "from",
-        views.backup(
-            exchange.path("target"), new BackupIndex.Entry(begun.backup().name(), begun.backup())));
-    exchange.accepted(begun.job().operation(), view);
+    BackupIndex.Entry from = new BackupIndex.Entry(begun.backup().name(), begun.backup());
+    exchange.accepted(
+        begun.job().operation(),
+        new BackupJobView(
+            BackupOperations.operation(begun.job()),
+            Objects.toString(begun.before(), null),
+            begun.warnings().isEmpty() ? null : begun.warnings(),
+            views.backup(exchange.path("target"), from)));
   }
 
   private void planRestores(Exchange exchange) {
     String target = exchange.path("target");
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode volumes = answer.putArray("volumes");
-    for (RestorePlan.Step step :
-        backups.restores().plan(target, LabelRequests.selector(exchange))) {
-      volumes.add(
-          views
-              .backup(target, step.backup())
-              .put("state", step.state().name().toLowerCase(Locale.ROOT))
-              .put("detail", step.detail()));
-    }
-    exchange.answer(answer);
+    List<RestorePlan.Step> steps =
+        backups.restores().plan(target, LabelRequests.selector(exchange));
+    exchange.answer(
+        new RestorePlanView(steps.stream().map(step -> views.step(target, step)).toList()));
   }
 
   private void verify(Exchange exchange) {
@@ -324,7 +316,7 @@ public final class BackupsResource implements AdminResource {
             ? deleted.preview(exchange.path("target"), olderThan, includesManual)
             : deleted.expire(
                 order(BackupJob.Kind.COLLECT, exchange, 0, false), olderThan, includesManual);
-    exchange.answer(BackupViews.expired(expired).put("dryRun", isDryRun));
+    exchange.answer(BackupViews.expired(expired, isDryRun));
   }
 
   private void schedule(Exchange exchange) {
@@ -358,19 +350,14 @@ public final class BackupsResource implements AdminResource {
             rate(body),
             clock.instant(),
             body.bool("prune", false));
-    ObjectNode view = views.schedule(schedule);
-    backups
-        .schedule(schedule)
-        .ifPresent(replaced -> view.set("replaced", views.schedule(replaced)));
-    exchange.answer(view);
+    BackupScheduleView view = views.schedule(schedule);
+    exchange.answer(
+        backups.schedule(schedule).map(views::schedule).map(view::replacing).orElse(view));
   }
 
   private void acceptLoss(Exchange exchange) {
     List<BackupJob> begun = backups.acceptLoss(volume(exchange.path("volume")), user(exchange));
-    exchange.answer(
-        JsonNodeFactory.instance
-            .objectNode()
-            .set("jobs", BackupViews.list(begun, BackupOperations::view)));
+    exchange.answer(new BackupJobList(BackupViews.jobs(begun)));
   }
 
   private static String user(Exchange exchange) {
@@ -397,7 +384,8 @@ public final class BackupsResource implements AdminResource {
     String id = exchange.path("id");
     backups.schedules().stream()
         .filter(schedule -> schedule.id().equals(id))
-        .forEach(schedule -> exchange.concerns(views.schedule(schedule).path("volume").asText()));
+        .map(schedule -> views.schedule(schedule).scope().volume())
+        .forEach(volume -> exchange.concerns(Objects.toString(volume, "")));
     backups.removeSchedule(id);
     exchange.done();
   }
@@ -451,8 +439,7 @@ public final class BackupsResource implements AdminResource {
 
   private static void accepted(Exchange exchange, BackupJob job) {
     concerns(exchange, job);
-    ObjectNode view = BackupOperations.view(job);
-    view.putArray("warnings");
-    exchange.accepted(job.operation(), view);
+    exchange.accepted(
+        job.operation(), new BackupJobView(BackupOperations.operation(job), null, List.of(), null));
   }
 }

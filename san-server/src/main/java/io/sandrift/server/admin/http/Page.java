@@ -3,6 +3,7 @@ package io.sandrift.server.admin.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.listing.Order;
+import io.sandrift.volume.listing.Slice;
 import java.util.List;
 import java.util.function.Function;
 
@@ -30,7 +31,16 @@ public record Page(String after, int limit) {
    */
   public <T> ObjectNode of(
       String name, List<T> sorted, Function<T, String> key, Function<T, JsonNode> view) {
-    return ListRequest.answer(
-        name, Order.byKey(key, false).slice(sorted, after, 0, limit), sorted.size(), view);
+    return ListRequest.answer(name, slice(sorted, key), sorted.size(), view);
+  }
+
+  /**
+   * The elements of this page.
+   *
+   * @param sorted all elements in the order of their keys
+   * @param key unique
+   */
+  public <T> Slice<T> slice(List<T> sorted, Function<T, String> key) {
+    return Order.byKey(key, false).slice(sorted, after, 0, limit);
   }
 }

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.snapshots;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
@@ -12,6 +11,9 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.volumes.VolumesResource;
+import io.sandrift.volume.api.snapshots.SnapshotScheduleList;
+import io.sandrift.volume.api.snapshots.SnapshotScheduleView;
+import io.sandrift.volume.api.snapshots.StartTime;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -82,16 +84,18 @@ public final class SchedulesResource implements AdminResource {
     coordination.require();
     Map<VolumeId, VolumeSchedules> timetables =
         schedules.all().stream().collect(Collectors.toMap(VolumeSchedules::volume, each -> each));
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    ArrayNode list = view.putArray("schedules");
+    List<SnapshotScheduleView> list = new ArrayList<>();
     for (Volume volume : catalog.list()) {
       VolumeSchedules timetable = timetables.get(volume.id());
       if (timetable != null) {
-        addTo(list, volume, timetable);
+        list.addAll(views(volume, timetable));
       }
     }
-    addWarnings(view, forecast.of(timetables.values(), LimitForecast.LIST_HORIZON));
-    exchange.answer(view);
+    List<String> warnings =
+        forecast.of(timetables.values(), LimitForecast.LIST_HORIZON).stream()
+            .map(LimitForecast.Warning::text)
+            .toList();
+    exchange.answer(new SnapshotScheduleList(list, warnings));
   }
 
   private void list(Exchange exchange) {
@@ -176,9 +180,7 @@ public final class SchedulesResource implements AdminResource {
         fields.has("at") ? fields.text("at") : "", fields.has("zone") ? fields.text("zone") : "");
   }
 
-  private ObjectNode view(Volume volume, VolumeSchedules timetable) {
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    addTo(view.putArray("schedules"), volume, timetable);
+  private SnapshotScheduleList view(Volume volume, VolumeSchedules timetable) {
     List<VolumeSchedules> related =
         Stream.concat(
                 Stream.of(timetable),
@@ -186,34 +188,28 @@ public final class SchedulesResource implements AdminResource {
                     .filter(other -> other.lineage().equals(volume.lineage()))
                     .filter(other -> !other.volume().equals(volume.id())))
             .toList();
-    addWarnings(
-        view,
+    List<String> warnings =
         forecast.of(related, LimitForecast.LIST_HORIZON).stream()
             .filter(warning -> warning.volumes().contains(volume.name()))
-            .map(warning -> warning.namingOnly(volume.name()))
-            .toList());
-    return view;
+            .map(warning -> warning.namingOnly(volume.name()).text())
+            .toList();
+    return new SnapshotScheduleList(views(volume, timetable), warnings);
   }
 
-  private static void addWarnings(ObjectNode view, List<LimitForecast.Warning> warnings) {
-    warnings.forEach(warning -> view.withArray("warnings").add(warning.text()));
-  }
-
-  private void addTo(ArrayNode list, Volume volume, VolumeSchedules timetable) {
-    for (Schedule schedule : timetable.schedules()) {
-      ObjectNode one =
-          list.addObject()
-              .put("volume", volume.name().value())
-              .put("every", schedule.every().toString())
-              .put("everySeconds", schedule.every().length().toSeconds())
-              .put("keep", schedule.keep())
-              .put("next", schedule.next().toString());
-      schedule.start().addTo(one);
-      if (isPaused.test(volume.id())) {
-        one.put("paused", true);
-      } else {
-        schedule.problem(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
-      }
-    }
+  private List<SnapshotScheduleView> views(Volume volume, VolumeSchedules timetable) {
+    boolean paused = isPaused.test(volume.id());
+    return timetable.schedules().stream()
+        .map(
+            schedule ->
+                new SnapshotScheduleView(
+                    volume.name().value(),
+                    schedule.every().toString(),
+                    schedule.every().length().toSeconds(),
+                    schedule.keep(),
+                    schedule.next(),
+                    StartTime.unlessDefault(schedule.start()),
+                    paused,
+                    paused ? null : schedule.problem(clock.instant()).orElse(null)))
+        .toList();
   }
 }

@@ -1,15 +1,12 @@
 package io.sandrift.server.admin.snapshots;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.query.Snapshot;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.Hold;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -24,7 +21,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the JSON for the snapshots in one admin API response. Used by one thread. */
+/** Builds the views of the snapshots in one admin API response. Used by one thread. */
 final class SnapshotResponseViews {
 
   private final ServedVolumes served;
@@ -46,66 +43,68 @@ final class SnapshotResponseViews {
     this.sizes = sizes;
   }
 
-  ObjectNode of(Snapshot snapshot, SnapshotName shown, Labels labels) {
+  /**
+   * @param sessions null to leave the count out
+   */
+  SnapshotView of(
+      Snapshot snapshot, SnapshotName shown, Labels labels, @Nullable Integer sessions) {
     Volume volume = snapshot.volume();
     SnapshotPoint point = snapshot.point();
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", shown.toString())
-            .put("volume", shown.volume().value())
-            .put("lineage", volume.lineage().toString())
-            .put("number", point.number())
-            .put("taken", point.taken().toString())
-            .put("sizeBytes", point.sizeBytes())
-            .put("blockBytes", volume.fixed().blockBytes());
-    view.set(Labels.FIELD, labels.json());
-    if (damage.cached(volume.lineage()).affects(snapshot.family().lineage(), point)) {
-      view.put("damaged", true);
-    }
-    if (volume.isDeleted()) {
-      view.put("volumeDeleted", volume.deletion().at().toString())
-          .put("reservedName", snapshot.name().toString());
-    }
-    if (sizes != null) {
-      addSizes(view, point, sizes.apply(volume));
-    }
-    if (!point.schedule().isEmpty()) {
-      view.put("schedule", point.schedule());
-    }
-    view.set(
-        "clones",
-        Views.names(
-            clones
-                .computeIfAbsent(volume.lineage(), id -> snapshot.family().clones())
-                .getOrDefault(point.number(), List.of())));
-    ArrayNode holds = view.putArray("holds");
-    for (Hold hold : holders.of(volume, point, false)) {
-      holds
-          .addObject()
-          .put("kind", hold.kind().name().toLowerCase(Locale.ROOT))
-          .put("holder", hold.holder())
-          .put("description", hold.description())
-          .put("refusesDeletion", hold.refusesDeletion());
-    }
-    view.put("published", point.isPublished());
-    ArrayNode urls = view.putArray("urls");
-    if (point.isPublished()) {
-      view.put("target", volume.targetName(point.name()));
-      served.served(snapshot.name()).urls().forEach(urls::add);
-    }
-    return view;
+    SnapshotView.DeletedVolume deleted =
+        volume.isDeleted()
+            ? new SnapshotView.DeletedVolume(volume.deletion().at(), snapshot.name().toString())
+            : null;
+    SnapshotSizes.Counted counted = sizes == null ? null : sizes.apply(volume);
+    ViewUsage usage = counted == null ? null : counted.byNumber().get(point.number());
+    return new SnapshotView(
+        shown.toString(),
+        shown.volume().value(),
+        volume.lineage().toString(),
+        point.number(),
+        point.taken(),
+        point.sizeBytes(),
+        volume.fixed().blockBytes(),
+        labels.values(),
+        damage.cached(volume.lineage()).affects(snapshot.family().lineage(), point),
+        deleted,
+        usage == null ? null : space(usage),
+        counted != null && usage == null ? counted.missing() : null,
+        point.schedule().isEmpty() ? null : point.schedule(),
+        clonesOf(snapshot),
+        holders.of(volume, point, false).stream().map(SnapshotResponseViews::hold).toList(),
+        publication(snapshot, sessions));
   }
 
-  private static void addSizes(
-      ObjectNode view, SnapshotPoint point, SnapshotSizes.Counted counted) {
-    ViewUsage usage = counted.byNumber().get(point.number());
-    if (usage == null) {
-      view.put("missing", counted.missing());
-    } else {
-      view.put("readBytes", usage.readBytes())
-          .put("ownBytes", usage.ownBytes())
-          .put("sharedBytes", Math.max(0, usage.readBytes() - usage.ownBytes()));
+  private static SnapshotView.Space space(ViewUsage usage) {
+    return new SnapshotView.Space(
+        usage.readBytes(), usage.ownBytes(), Math.max(0, usage.readBytes() - usage.ownBytes()));
+  }
+
+  private List<String> clonesOf(Snapshot snapshot) {
+    return clones
+        .computeIfAbsent(snapshot.volume().lineage(), id -> snapshot.family().clones())
+        .getOrDefault(snapshot.point().number(), List.of())
+        .stream()
+        .map(VolumeName::toString)
+        .toList();
+  }
+
+  private static SnapshotView.Hold hold(Hold hold) {
+    return new SnapshotView.Hold(
+        hold.kind().name().toLowerCase(Locale.ROOT),
+        hold.holder(),
+        hold.description(),
+        hold.refusesDeletion());
+  }
+
+  private SnapshotView.Publication publication(Snapshot snapshot, @Nullable Integer sessions) {
+    if (!snapshot.point().isPublished()) {
+      return new SnapshotView.Publication(false, null, List.of(), null);
     }
+    return new SnapshotView.Publication(
+        true,
+        snapshot.volume().targetName(snapshot.point().name()),
+        served.served(snapshot.name()).urls(),
+        sessions);
   }
 }

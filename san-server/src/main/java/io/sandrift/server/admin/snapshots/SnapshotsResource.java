@@ -1,9 +1,6 @@
 package io.sandrift.server.admin.snapshots;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -24,6 +21,10 @@ import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.api.snapshots.ChangeList;
+import io.sandrift.volume.api.snapshots.RollbackView;
+import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
@@ -31,6 +32,7 @@ import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import io.sandrift.volume.listing.Slice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -124,18 +126,20 @@ public final class SnapshotsResource implements AdminResource {
     Function<Snapshot, Labels> labels = labelsOf(found);
     Function<Snapshot, SnapshotName> names = lineageLookup.shownNames(found);
     SnapshotResponseViews views = views(exchange);
+    List<Snapshot> matching =
+        found.stream()
+            .filter(each -> exchange.caller().sees(each.volume().name()))
+            .filter(each -> !isOnlyKept || each.volume().isDeleted())
+            .filter(each -> selector.matches(labels.apply(each)))
+            .toList();
+    Slice<Snapshot> page = exchange.page().slice(matching, Snapshot::key);
     exchange.answer(
-        exchange
-            .page()
-            .of(
-                "snapshots",
-                found.stream()
-                    .filter(each -> exchange.caller().sees(each.volume().name()))
-                    .filter(each -> !isOnlyKept || each.volume().isDeleted())
-                    .filter(each -> selector.matches(labels.apply(each)))
-                    .toList(),
-                Snapshot::key,
-                each -> views.of(each, names.apply(each), labels.apply(each))));
+        new SnapshotList(
+            page.elements().stream()
+                .map(each -> views.of(each, names.apply(each), labels.apply(each), null))
+                .toList(),
+            matching.size(),
+            page.next().isEmpty() ? null : page.next()));
   }
 
   private void take(Exchange exchange) {
@@ -157,9 +161,8 @@ public final class SnapshotsResource implements AdminResource {
                     name ->
                         MarkRules.requireSnapshotAllowed(
                             name, consumers.imports().read(volume.id()))));
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);
-    exchange.created(ALL + "/" + names.get(0), answer);
+    List<SnapshotView> taken = names.stream().map(this::brief).toList();
+    exchange.created(ALL + "/" + names.get(0), new SnapshotList(taken, null, null));
   }
 
   /** The sweeper would delete such a snapshot. */
@@ -174,11 +177,9 @@ public final class SnapshotsResource implements AdminResource {
 
   private void show(Exchange exchange) {
     Snapshot snapshot = find(exchange);
-    ObjectNode view = view(snapshot, views(exchange));
-    if (snapshot.point().isPublished()) {
-      view.put("sessions", consumers.mounts().count(snapshot.targetName()));
-    }
-    exchange.answer(view);
+    Integer sessions =
+        snapshot.point().isPublished() ? consumers.mounts().count(snapshot.targetName()) : null;
+    exchange.answer(view(snapshot, views(exchange), sessions));
   }
 
   private void label(Exchange exchange) {
@@ -197,7 +198,7 @@ public final class SnapshotsResource implements AdminResource {
     Snapshot snapshot = findUnmounted(exchange);
     snapshots.holds().requireNone(snapshot.volume(), snapshot.point(), Hold::refusesDeletion);
     if (exchange.flag("dryRun")) {
-      exchange.answer(view(snapshot, views(exchange)));
+      exchange.answer(view(snapshot, views(exchange), null));
       return;
     }
     if (snapshot.point().isPublished()) {
@@ -230,16 +231,11 @@ public final class SnapshotsResource implements AdminResource {
   }
 
   private static void answer(Exchange exchange, ChangedRanges changes) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode ranges = answer.putArray("ranges");
-    for (var range : changes.ranges()) {
-      ranges
-          .addObject()
-          .put("offset", range.offset())
-          .put("length", range.length())
-          .put("zero", range.isZero());
-    }
-    exchange.answer(changes.next() < 0 ? answer : answer.put("nextOffset", changes.next()));
+    List<ChangeList.Range> ranges =
+        changes.ranges().stream()
+            .map(range -> new ChangeList.Range(range.offset(), range.length(), range.isZero()))
+            .toList();
+    exchange.answer(new ChangeList(ranges, changes.next() < 0 ? null : changes.next()));
   }
 
   private void publish(Exchange exchange) {
@@ -289,17 +285,9 @@ public final class SnapshotsResource implements AdminResource {
         snapshots.rollBack(
             to, keeps && !isHalfRestored, volume -> requireStillFree(volume, expected, isForced));
     consumers.imports().rolledBack(snapshot.volume().id(), snapshot.point().number());
-    ObjectNode answer =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("volume", to.volume().value())
-            .put("to", to.toString());
-    if (isDamaged) {
-      answer.put("damaged", true);
-    }
-    before.ifPresent(
-        point -> answer.set("before", brief(new SnapshotName(to.volume(), point.name()))));
-    exchange.answer(answer);
+    SnapshotView kept =
+        before.map(point -> brief(new SnapshotName(to.volume(), point.name()))).orElse(null);
+    exchange.answer(new RollbackView(to.volume().value(), to.toString(), isDamaged, kept));
   }
 
   /**
@@ -343,17 +331,20 @@ public final class SnapshotsResource implements AdminResource {
   }
 
   /** Describes the snapshot's current state, without sizes. */
-  private ObjectNode brief(SnapshotName name) {
+  private SnapshotView brief(SnapshotName name) {
     return view(
         lineageLookup.snapshot(name.toString()),
-        new SnapshotResponseViews(served, snapshots, null));
+        new SnapshotResponseViews(served, snapshots, null),
+        null);
   }
 
-  private ObjectNode view(Snapshot snapshot, SnapshotResponseViews views) {
+  private SnapshotView view(
+      Snapshot snapshot, SnapshotResponseViews views, @Nullable Integer sessions) {
     return views.of(
         snapshot,
         lineageLookup.shownNames(List.of(snapshot)).apply(snapshot),
-        labelsOf(List.of(snapshot)).apply(snapshot));
+        labelsOf(List.of(snapshot)).apply(snapshot),
+        sessions);
   }
 
   private Function<Snapshot, Labels> labelsOf(List<Snapshot> found) {

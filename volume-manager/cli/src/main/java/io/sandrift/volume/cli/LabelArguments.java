@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.text.ControlCharacters;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Reads labels and selectors from the command line, and prints labels. */
@@ -52,6 +53,13 @@ public final class LabelArguments {
   /** Adds labels to a request, unless there are none: an older server refuses the field. */
   public static ObjectNode addTo(ObjectNode request, List<String> arguments) {
     return arguments.isEmpty() ? request : request.set(Labels.FIELD, changes(arguments));
+  }
+
+  /** Labels as in {@code team=web,tier=gold}. */
+  public static String shown(Map<String, String> labels) {
+    return labels.entrySet().stream()
+        .map(label -> label.getKey() + "=" + label.getValue())
+        .collect(Collectors.joining(","));
   }
 
   /** The labels of a volume or a snapshot in an answer, as in {@code team=web,tier=gold}. */

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.snapshots.StartTime;
 import io.sandrift.volume.schedule.TimeOfDay;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -31,9 +31,7 @@ public final class TimeOfDayOptions {
   }
 
   /** As in "02:30 Europe/Berlin". */
-  public static String shown(JsonNode schedule) {
-    return schedule.has("at")
-        ? schedule.path("at").asText() + " " + schedule.path("zone").asText()
-        : TimeOfDay.MIDNIGHT_UTC.toString();
+  public static String shown(@Nullable StartTime start) {
+    return start == null ? TimeOfDay.MIDNIGHT_UTC.toString() : start.at() + " " + start.zone();
   }
 }

@@ -1,13 +1,15 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.snapshots.ChangeList;
+import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The requests about snapshots that export and import send to a server. Refusals are {@link
@@ -41,12 +43,12 @@ public final class VolumeSnapshots {
   }
 
   public Snapshot get(SnapshotName name) {
-    return snapshot(server.get(path(name) + "?sizes=false"));
+    return snapshot(view(name));
   }
 
   /** Whether the snapshot may have lost data. */
   public boolean isDamaged(SnapshotName name) {
-    return server.get(path(name) + "?sizes=false").has("damaged");
+    return view(name).damaged();
   }
 
   public boolean isDamaged(VolumeName volume) {
@@ -55,12 +57,13 @@ public final class VolumeSnapshots {
 
   /** Returns the snapshots of one volume. */
   public List<Snapshot> of(VolumeName volume) {
-    List<Snapshot> all = new ArrayList<>();
-    server
-        .list(SNAPSHOTS + "?sizes=false&volume=" + volume, "snapshots")
-        .path("snapshots")
-        .forEach(each -> all.add(snapshot(each)));
-    return all;
+    return server
+        .list(SNAPSHOTS + "?sizes=false&volume=" + volume, "snapshots", SnapshotList.class)
+        .value()
+        .snapshots()
+        .stream()
+        .map(VolumeSnapshots::snapshot)
+        .toList();
   }
 
   public void take(SnapshotName name) {
@@ -78,7 +81,7 @@ public final class VolumeSnapshots {
   }
 
   public Snapshot unpublish(SnapshotName name) {
-    return snapshot(server.delete(path(name) + "/target"));
+    return snapshot(server.delete(path(name) + "/target", SnapshotView.class).value());
   }
 
   public Changes changes(SnapshotName since, SnapshotName to, long offset) {
@@ -91,29 +94,32 @@ public final class VolumeSnapshots {
   }
 
   private Changes changesOf(String path, SnapshotName since, long offset) {
-    JsonNode page = server.get(path + "/changes?since=" + since + "&offset=" + offset);
-    List<Change> ranges = new ArrayList<>();
-    for (JsonNode range : page.required("ranges")) {
-      ranges.add(
-          new Change(
-              range.required("offset").asLong(),
-              range.required("length").asLong(),
-              range.path("zero").asBoolean()));
-    }
-    return new Changes(ranges, page.path("nextOffset").asLong(Long.MAX_VALUE));
+    ChangeList page =
+        server
+            .get(path + "/changes?since=" + since + "&offset=" + offset, ChangeList.class)
+            .value();
+    return new Changes(
+        page.ranges().stream()
+            .map(range -> new Change(range.offset(), range.length(), range.zero()))
+            .toList(),
+        Objects.requireNonNullElse(page.nextOffset(), Long.MAX_VALUE));
+  }
+
+  private SnapshotView view(SnapshotName name) {
+    return server.get(path(name) + "?sizes=false", SnapshotView.class).value();
   }
 
   private static String path(SnapshotName name) {
     return SNAPSHOTS + "/" + name;
   }
 
-  private static Snapshot snapshot(JsonNode node) {
+  private static Snapshot snapshot(SnapshotView view) {
     return new Snapshot(
-        SnapshotName.parse(node.required("name").asText()),
-        node.required("lineage").asText(),
-        node.required("number").asLong(),
-        Instant.parse(node.required("taken").asText()),
-        node.required("sizeBytes").asLong(),
-        node.path("published").asBoolean());
+        SnapshotName.parse(view.name()),
+        view.lineage(),
+        view.number(),
+        view.taken(),
+        view.sizeBytes(),
+        view.publication().published());
   }
 }

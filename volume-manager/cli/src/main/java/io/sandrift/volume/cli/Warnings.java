@@ -3,6 +3,7 @@ package io.sandrift.volume.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
+import java.util.List;
 
 /** Prints the warnings in an admin API response. They don't change the exit code. */
 public final class Warnings {
@@ -10,11 +11,12 @@ public final class Warnings {
 
   /** Prints them after a table; other formats have them in the field {@code warnings}. */
   public static void print(JsonNode answer, OutputFormat format, PrintWriter out) {
+    print(answer.path("warnings").valueStream().map(JsonNode::asText).toList(), format, out);
+  }
+
+  public static void print(List<String> warnings, OutputFormat format, PrintWriter out) {
     if (format == OutputFormat.table) {
-      answer
-          .path("warnings")
-          .forEach(
-              warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning.asText())));
+      warnings.forEach(warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning)));
       out.flush();
     }
   }

@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.backups.ExpirationView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
@@ -40,7 +41,7 @@ final class BackupExpireCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer =
+    Answer<ExpirationView> answer =
         shared
             .connect()
             .withTimeout(BackupMixin.READ_TIMEOUT)
@@ -49,31 +50,30 @@ final class BackupExpireCommand implements Runnable {
                 BackupMixin.object()
                     .put("olderThan", olderThan)
                     .put("includeManual", includesManual)
-                    .put("dryRun", !consent.isGiven()));
-    if (answer.path("volumes").isEmpty()) {
-      shared.printResult(answer, "No backup is deleted.");
+                    .put("dryRun", !consent.isGiven()),
+                ExpirationView.class);
+    ExpirationView expired = answer.value();
+    if (expired.volumes().isEmpty()) {
+      shared.printResult(answer.json(), "No backup is deleted.");
     } else {
-      shared.print(answer, () -> table(answer.path("volumes")));
+      shared.print(answer, BackupExpireCommand::table);
       shared.note(
           consent.isGiven()
               ? "These backups are deleted. Their space comes back in the background."
               : "Nothing was changed. To delete these backups for good, repeat with --yes.");
     }
-    if (answer.path("remaining").asInt() > 0) {
+    if (expired.remaining() > 0) {
       shared.warn(
           "%d more have expired; run 'sandrift backup collect %s', and repeat this command"
-              .formatted(answer.path("remaining").asInt(), target));
+              .formatted(expired.remaining(), target));
     }
   }
 
-  private static TextTable table(JsonNode volumes) {
+  private static TextTable table(ExpirationView expired) {
     TextTable table = TextTable.headed("VOLUME", "ID", "BACKUPS", "NEWEST");
-    for (JsonNode volume : volumes) {
+    for (ExpirationView.ExpiredVolume volume : expired.volumes()) {
       table.row(
-          volume.path("volume").asText(),
-          volume.path("volumeId").asText(),
-          volume.path("backups").asText(),
-          volume.path("newest").asText());
+          volume.volume(), volume.volumeId(), Integer.toString(volume.backups()), volume.newest());
     }
     return table;
   }

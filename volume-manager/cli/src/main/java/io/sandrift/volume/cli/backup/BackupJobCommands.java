@@ -1,9 +1,11 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.backups.BackupJobList;
+import io.sandrift.volume.api.backups.BackupJobView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.NameConverter;
@@ -123,10 +125,11 @@ final class BackupJobCommands {
 
     @Override
     public void run() {
-      JsonNode answer = shared.connect().delete("/v1/backup-losses/" + volume);
+      Answer<BackupJobList> answer =
+          shared.connect().delete("/v1/backup-losses/" + volume, BackupJobList.class);
       shared.printResult(
-          answer,
-          answer.path("jobs").isEmpty()
+          answer.json(),
+          answer.value().jobs().isEmpty()
               ? "No loss of '" + volume + "' waits for a decision now."
               : "The loss is accepted, and a backup has begun; 'sandrift backup status' shows it.");
     }
@@ -189,7 +192,13 @@ final class BackupJobCommands {
     @Override
     public void run() {
       AdminClient server = shared.connect();
-      JsonNode job = server.post(BackupMixin.target(target) + "/collections", BackupMixin.object());
+      BackupJobView job =
+          server
+              .post(
+                  BackupMixin.target(target) + "/collections",
+                  BackupMixin.object(),
+                  BackupJobView.class)
+              .value();
       JobOptions.printDone(shared, JobOptions.watch(shared, server, job));
     }
   }

@@ -3,7 +3,11 @@ package io.sandrift.volume.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.backups.BackupStatusView;
+import io.sandrift.volume.api.backups.BackupTargetView;
+import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -19,7 +23,7 @@ final class BackupMixin extends AdminMixin {
 
   static final String NOT_FOUND_LINE = "3:there is no such volume, target or backup";
   static final String CONFLICT_LINE = "4:it exists already, is in use, or the key is wrong";
-  static final String STATUS = "/v1/backups";
+  private static final String STATUS = "/v1/backups";
 
   /**
    * The timeout of requests for which the server reads the root of every backup at a target, which
@@ -31,18 +35,17 @@ final class BackupMixin extends AdminMixin {
     return "/v1/backup-targets/" + ApiPaths.encoded(name);
   }
 
+  static Answer<BackupStatusView> status(AdminClient server) {
+    return server.get(STATUS, BackupStatusView.class);
+  }
+
   /** The target that the user named, or else the only one. */
   String orOnlyTarget(@Nullable String named) {
     if (named != null) {
       return named;
     }
     List<String> all =
-        connect()
-            .get(STATUS)
-            .path("targets")
-            .valueStream()
-            .map(each -> each.path("name").asText())
-            .toList();
+        status(connect()).value().targets().stream().map(BackupTargetView::name).toList();
     if (all.size() != 1) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -72,5 +75,11 @@ final class BackupMixin extends AdminMixin {
 
   void warn(String sentence) {
     note("Warning: " + sentence + ".");
+  }
+
+  void warnAll(@Nullable List<String> sentences) {
+    if (sentences != null) {
+      sentences.forEach(this::warn);
+    }
   }
 }

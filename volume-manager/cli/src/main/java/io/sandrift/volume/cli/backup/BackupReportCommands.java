@@ -1,8 +1,16 @@
 package io.sandrift.volume.cli.backup;
 
+import static io.sandrift.volume.cli.Cells.size;
 import static io.sandrift.volume.cli.Cells.sizeIfKnown;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupList;
+import io.sandrift.volume.api.backups.BackupStatusView;
+import io.sandrift.volume.api.backups.BackupTargetView;
+import io.sandrift.volume.api.backups.BackupView;
+import io.sandrift.volume.api.backups.StandbyView;
+import io.sandrift.volume.api.operations.OperationView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
@@ -14,6 +22,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +41,11 @@ final class BackupReportCommands {
 
   private BackupReportCommands() {}
 
-  static String age(JsonNode time) {
-    if (!time.isTextual()) {
+  static String age(@Nullable Instant time) {
+    if (time == null) {
       return "never";
     }
-    Duration age = Duration.between(Instant.parse(time.asText()), Instant.now());
+    Duration age = Duration.between(time, Instant.now());
     return Words.rounded(age.abs()) + (age.toMinutes() < 0 ? " in the future" : " ago");
   }
 
@@ -50,83 +60,82 @@ final class BackupReportCommands {
 
     @Override
     public void run() {
-      JsonNode status = shared.connect().get(BackupMixin.STATUS);
-      shared.print(status, () -> volumes(status));
+      Answer<BackupStatusView> status = BackupMixin.status(shared.connect());
+      shared.print(status, Status::volumes);
       if (shared.isTable()) {
-        for (JsonNode target : status.path("targets")) {
-          if (target.has("lastError")) {
+        for (BackupTargetView target : status.value().targets()) {
+          if (target.lastError() != null) {
             shared.warn(
-                "the collection at '"
-                    + target.path("name").asText()
-                    + "' has failed: "
-                    + target.path("lastError").asText());
+                "the collection at '" + target.name() + "' has failed: " + target.lastError());
           }
         }
-        TextTable jobs = TextTable.headed("JOB", "SERVER", "DETAIL");
-        status
-            .path("jobs")
-            .forEach(
-                job ->
-                    jobs.row(
-                        job.path("id").asText(),
-                        job.path("server").asText(),
-                        job.path("detail").asText()));
-        shared.section(jobs);
+        shared.section(jobs(status.value()));
       }
     }
 
-    private static TextTable volumes(JsonNode status) {
+    private static TextTable jobs(BackupStatusView status) {
+      TextTable table = TextTable.headed("JOB", "SERVER", "DETAIL");
+      for (BackupJobView job : status.jobs()) {
+        OperationView operation = job.operation();
+        OperationView.BackupWork work = operation.backupWork();
+        table.row(operation.id(), work == null ? "" : work.server(), operation.detail());
+      }
+      return table;
+    }
+
+    private static TextTable volumes(BackupStatusView status) {
       TextTable table =
           TextTable.headed("VOLUME", "TARGET", "EVERY", "NEWEST", "VERIFIED", "STATE");
       Set<String> shown = new HashSet<>();
-      for (JsonNode each : status.path("volumes")) {
-        shown.add(each.path("volume").asText());
-        addRow(table, each, state(each));
+      for (BackupStatusView.VolumeHealth each : status.volumes()) {
+        shown.add(each.coverage().volume());
+        addRow(table, each.coverage(), state(each));
       }
-      status.path("paused").forEach(each -> addRow(table, each, "starts at promotion"));
-      for (JsonNode each : status.path("standbys")) {
+      status.paused().forEach(each -> addRow(table, each, "starts at promotion"));
+      for (StandbyView each : status.standbys()) {
         table.row(
-            each.path("volume").asText(),
-            each.path("target").asText(),
+            each.volume(),
+            each.target(),
             "-",
-            age(each.path("taken")),
+            age(each.taken()),
             "-",
             "standby"
-                + (each.has("behind") ? "; behind: " + each.path("behind").asText() : "")
-                + (each.has("lastError") ? "; failing: " + each.path("lastError").asText() : ""));
+                + (each.behind() == null ? "" : "; behind: " + each.behind())
+                + (each.lastError() == null ? "" : "; failing: " + each.lastError()));
       }
-      for (JsonNode name : status.path("withoutBackup")) {
-        if (!shown.contains(name.asText())) {
-          table.row(name.asText(), "-", "-", "never", "never", "no backup");
+      for (String name : status.withoutBackup()) {
+        if (!shown.contains(name)) {
+          table.row(name, "-", "-", "never", "never", "no backup");
         }
       }
       return table;
     }
 
-    private static void addRow(TextTable table, JsonNode volume, String state) {
+    private static void addRow(TextTable table, BackupStatusView.Coverage volume, String state) {
       table.row(
-          volume.path("volume").asText(),
-          volume.path("target").asText(),
-          volume.path("every").asText("-"),
-          age(volume.path("taken")),
-          age(volume.path("verified")),
+          volume.volume(),
+          volume.target(),
+          Objects.toString(volume.every(), "-"),
+          age(volume.taken()),
+          age(volume.verified()),
           state);
     }
 
-    private static String state(JsonNode volume) {
+    private static String state(BackupStatusView.VolumeHealth volume) {
       StringJoiner state =
-          new StringJoiner("; ").setEmptyValue(volume.has("newest") ? "ok" : "no backup yet");
-      if (volume.path("loss").asBoolean()) {
+          new StringJoiner("; ")
+              .setEmptyValue(volume.coverage().newest() == null ? "no backup yet" : "ok");
+      if (volume.loss()) {
         state.add("may have lost data since a backup");
       }
-      if (volume.path("overdue").asBoolean()) {
+      if (volume.overdue()) {
         state.add("overdue");
       }
-      if (volume.path("damaged").asInt() > 0) {
-        state.add(Words.counted(volume.path("damaged").asInt(), "damaged backup"));
+      if (volume.damaged() > 0) {
+        state.add(Words.counted(volume.damaged(), "damaged backup"));
       }
-      if (volume.has("lastError")) {
-        state.add("failing: " + volume.path("lastError").asText());
+      if (volume.lastError() != null) {
+        state.add("failing: " + volume.lastError());
       }
       return state.toString();
     }
@@ -175,62 +184,67 @@ final class BackupReportCommands {
       if (!labels.isEmpty()) {
         query.add("label=" + ApiPaths.encoded(String.join(",", labels)));
       }
-      JsonNode answer =
+      Answer<BackupList> answer =
           shared
               .connect()
               .withTimeout(BackupMixin.READ_TIMEOUT)
-              .get(BackupMixin.target(shared.orOnlyTarget(target)) + "/backups" + query);
+              .get(
+                  BackupMixin.target(shared.orOnlyTarget(target)) + "/backups" + query,
+                  BackupList.class);
+      shared.print(answer, Listing::table);
+      shared.warnAll(answer.value().warnings());
+    }
+
+    private static TextTable table(BackupList list) {
       TextTable table =
           TextTable.headed(
               "VOLUME", "BACKUP", "TAKEN", "SIZE", "DATA", "ADDED", "VERIFIED", "NOTES", "LABELS");
       Map<String, Set<String>> idsByName = new HashMap<>();
-      answer
-          .path("backups")
-          .forEach(
-              backup ->
-                  idsByName
-                      .computeIfAbsent(backup.path("volume").asText(), name -> new HashSet<>())
-                      .add(backup.path("volumeId").asText()));
-      for (JsonNode backup : answer.path("backups")) {
-        boolean isShared =
-            idsByName.getOrDefault(backup.path("volume").asText(), Set.of()).size() > 1;
-        table.row(
-            backup.path("volume").asText(),
-            backup.path("id").asText(),
-            backup.path("taken").asText("-"),
-            sizeIfKnown(backup, "sizeBytes"),
-            sizeIfKnown(backup, "heldBytes"),
-            sizeIfKnown(backup, "addedBytes"),
-            age(backup.path("verified")),
-            notes(backup, isShared),
-            LabelArguments.shown(backup));
+      for (BackupView backup : list.backups()) {
+        idsByName.computeIfAbsent(backup.volume(), name -> new HashSet<>()).add(backup.volumeId());
       }
-      shared.print(answer, () -> table);
-      answer.path("warnings").forEach(warning -> shared.warn(warning.asText()));
+      for (BackupView backup : list.backups()) {
+        String notes = notes(backup, idsByName.getOrDefault(backup.volume(), Set.of()).size() > 1);
+        BackupView.Details details = backup.details();
+        if (details == null) {
+          table.row(backup.volume(), backup.id(), "-", "-", "-", "-", "never", notes, "");
+        } else {
+          table.row(
+              backup.volume(),
+              backup.id(),
+              details.taken().toString(),
+              size(details.sizeBytes()),
+              sizeIfKnown(details.heldBytes()),
+              sizeIfKnown(details.addedBytes()),
+              age(details.verified()),
+              notes,
+              LabelArguments.shown(details.labels()));
+        }
+      }
+      return table;
     }
 
-    private static String notes(JsonNode backup, boolean isNameShared) {
+    private static String notes(BackupView backup, boolean isNameShared) {
       StringJoiner notes = new StringJoiner("; ");
-      if (backup.has("damage")) {
-        notes.add("damaged: " + backup.path("damage").asText());
-      } else if (backup.path("scheduled").asBoolean()) {
+      Optional<BackupView.Details> details = Optional.ofNullable(backup.details());
+      if (backup.damage() != null) {
+        notes.add("damaged: " + backup.damage());
+      } else if (details.filter(BackupView.Details::scheduled).isPresent()) {
         notes.add("scheduled");
       }
-      if (backup.has("lossAfter")) {
-        notes.add("may lack data lost after " + backup.path("lossAfter").asText());
-      }
-      if (backup.path("incomplete").asBoolean()) {
+      details
+          .map(BackupView.Details::lossAfter)
+          .ifPresent(id -> notes.add("may lack data lost after " + id));
+      if (backup.incomplete()) {
         notes.add("its group is incomplete");
       }
-      if (backup.has("lockedUntil")) {
-        Instant until = Instant.parse(backup.path("lockedUntil").asText());
-        notes.add((until.isAfter(Instant.now()) ? "locked until " : "lock ended ") + until);
-      }
-      if (backup.has("renamedTo")) {
-        notes.add("renamed to " + backup.path("renamedTo").asText());
-      }
+      details
+          .map(BackupView.Details::lockedUntil)
+          .map(until -> (until.isAfter(Instant.now()) ? "locked until " : "lock ended ") + until)
+          .ifPresent(notes::add);
+      details.map(BackupView.Details::renamedTo).ifPresent(name -> notes.add("renamed to " + name));
       if (isNameShared) {
-        notes.add("volume " + backup.path("volumeId").asText());
+        notes.add("volume " + backup.volumeId());
       }
       return notes.toString();
     }

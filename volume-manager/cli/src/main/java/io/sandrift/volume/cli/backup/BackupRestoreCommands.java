@@ -1,9 +1,11 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.StandbyView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
 import java.util.ArrayList;
@@ -193,27 +195,30 @@ final class BackupRestoreCommands {
     public void run() {
       AdminClient server = shared.connect().withTimeout(BackupMixin.READ_TIMEOUT);
       String path = "/v1/backup-standbys/" + volume + "/promotion?now=" + isNow;
-      JsonNode answer = server.post(path, BackupMixin.object());
-      while (answer.has("links")) {
+      // The answer is a job while a newer backup must be applied, and the standby volume after
+      // that.
+      Answer<BackupJobView> answer = server.post(path, BackupMixin.object(), BackupJobView.class);
+      while (!answer.value().operation().links().isEmpty()) {
         shared.warn("a newer backup is applied first; --now doesn't wait for it");
-        JobOptions.watch(shared, server, answer);
-        answer = server.post(path, BackupMixin.object());
+        JobOptions.watch(shared, server, answer.value());
+        answer = server.post(path, BackupMixin.object(), BackupJobView.class);
       }
-      answer.path("warnings").forEach(warning -> shared.warn(warning.asText()));
-      if (answer.has("behind")) {
-        shared.warn("the standby was behind: " + answer.path("behind").asText());
+      StandbyView standby = Answer.of(answer.json(), StandbyView.class).value();
+      shared.warnAll(standby.warnings());
+      if (standby.behind() != null) {
+        shared.warn("the standby was behind: " + standby.behind());
       }
-      if (answer.has("lastError")) {
-        shared.warn("there may be a newer backup: " + answer.path("lastError").asText());
+      if (standby.lastError() != null) {
+        shared.warn("there may be a newer backup: " + standby.lastError());
       }
       shared.printResult(
-          answer,
+          answer.json(),
           "Volume '%s' is open to hosts, and equals backup %s of %s, made %s."
               .formatted(
                   volume,
-                  answer.path("backup").asText(),
-                  answer.path("taken").asText(),
-                  BackupReportCommands.age(answer.path("taken"))));
+                  standby.backup(),
+                  standby.taken(),
+                  BackupReportCommands.age(standby.taken())));
     }
   }
 }

@@ -3,11 +3,15 @@ package io.sandrift.volume.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.backups.BackupScheduleView;
+import io.sandrift.volume.api.backups.BackupScheduleView.Rule;
+import io.sandrift.volume.api.backups.BackupStatusView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.RateConverter;
@@ -113,40 +117,42 @@ final class BackupScheduleCommand implements Runnable {
       throw incomplete();
     }
     AdminClient server = shared.connect();
-    JsonNode present = present(server, target);
+    Answer<BackupScheduleView> present = present(server, target);
+    // The rules are sent back as they were received, with the fields of later releases.
+    List<Answer<Rule>> presentRules = present.elements("rules", Rule.class);
     ObjectNode body = BackupMixin.object();
     Optional.ofNullable(volume).ifPresent(name -> body.put("volume", name.value()));
     Optional.ofNullable(serviceClass).ifPresent(name -> body.put("serviceClass", name));
     Optional.ofNullable(label).ifPresent(selector -> body.put("label", selector));
     String verification =
-        verifyEvery == null ? present.path("verifyEvery").asText(NEVER) : verifyEvery;
+        verifyEvery == null ? Objects.toString(present.value().verifyEvery(), NEVER) : verifyEvery;
     if (!verification.equalsIgnoreCase(NEVER)) {
       body.put("verifyEvery", verification);
     }
-    body.put(
-        "bytesPerSecond", rate == null ? present.path("bytesPerSecond").asLong() : rate.bytes());
+    body.put("bytesPerSecond", rate == null ? present.value().bytesPerSecond() : rate.bytes());
     if (prunes) {
       body.put("prune", true);
     }
     ArrayNode rules = body.putArray("rules");
     for (int i = 0; i < intervals.size(); i++) {
       rules.add(
-          timeOf(present, intervals.get(i))
+          timeOf(presentRules, intervals.get(i))
               .put("every", intervals.get(i))
               .put("keep", counts.get(i)));
     }
     if (intervals.isEmpty()) {
-      present.path("rules").forEach(rules::add);
+      presentRules.forEach(rule -> rules.add(rule.json()));
     }
     if (rules.isEmpty()) {
       throw incomplete();
     }
     rules.forEach(rule -> start.addTo((ObjectNode) rule));
-    JsonNode schedule = server.post(BackupMixin.target(target) + "/schedules", body);
-    JsonNode replaced = schedule.path("replaced");
-    if (replaced.isObject()
+    Answer<BackupScheduleView> answer =
+        server.post(BackupMixin.target(target) + "/schedules", body, BackupScheduleView.class);
+    BackupScheduleView replaced = answer.value().replaced();
+    if (replaced != null
         && (prunes || !intervals.isEmpty())
-        && !replaced.path("rules").equals(schedule.path("rules"))) {
+        && !replaced.rules().equals(answer.value().rules())) {
       shared.warn(
           "this replaces '"
               + rules(replaced)
@@ -155,7 +161,7 @@ final class BackupScheduleCommand implements Runnable {
                   ? "After the next backup, those that the new rules don't keep are deleted"
                   : "Its backups stay as long as it would keep them, unless you say --prune. For both, give all rules in one command"));
     }
-    shared.print(schedule, () -> table(List.of(schedule)));
+    shared.print(answer, schedule -> table(List.of(schedule)));
   }
 
   private ParameterException incomplete() {
@@ -164,65 +170,62 @@ final class BackupScheduleCommand implements Runnable {
   }
 
   /** The schedule that this command changes; empty if it makes a new one. */
-  private JsonNode present(AdminClient server, String targetName) {
-    for (JsonNode schedule : server.get(BackupMixin.STATUS).path("schedules")) {
-      if (schedule.path("target").asText().equals(targetName)
-          && (means(Objects.toString(volume, null), name -> name, schedule.path("volume"))
-              || means(serviceClass, VolumeProperties::serviceClass, schedule.path("serviceClass"))
-              || means(label, LabelSelector::parse, schedule.path("label")))) {
+  private Answer<BackupScheduleView> present(AdminClient server, String targetName) {
+    for (Answer<BackupScheduleView> schedule :
+        BackupMixin.status(server).elements("schedules", BackupScheduleView.class)) {
+      BackupScheduleView.Scope scope = schedule.value().scope();
+      if (schedule.value().target().equals(targetName)
+          && (means(Objects.toString(volume, null), name -> name, scope.volume())
+              || means(serviceClass, VolumeProperties::serviceClass, scope.serviceClass())
+              || means(label, LabelSelector::parse, scope.label()))) {
         return schedule;
       }
     }
-    return BackupMixin.object();
+    return Answer.of(BackupMixin.object(), BackupScheduleView.class);
   }
 
   /**
    * A copy of the schedule's rule with that interval, or else of its first, for the time of day.
    */
-  private static ObjectNode timeOf(JsonNode schedule, String every) {
-    JsonNode found = schedule.path("rules").path(0);
-    for (JsonNode rule : schedule.path("rules")) {
-      found = means(every, Interval::parse, rule.path("every")) ? rule : found;
+  private static ObjectNode timeOf(List<Answer<Rule>> rules, String every) {
+    JsonNode found = rules.isEmpty() ? null : rules.get(0).json();
+    for (Answer<Rule> rule : rules) {
+      found = means(every, Interval::parse, rule.value().every()) ? rule.json() : found;
     }
     return found instanceof ObjectNode object ? object.deepCopy() : BackupMixin.object();
   }
 
   private static boolean means(
-      @Nullable String typed, Function<String, Object> parser, JsonNode stored) {
+      @Nullable String typed, Function<String, Object> parser, @Nullable String stored) {
     try {
-      return typed != null && parser.apply(typed).toString().equals(stored.textValue());
+      return typed != null && parser.apply(typed).toString().equals(stored);
     } catch (IllegalArgumentException explainedByTheServer) {
       return false;
     }
   }
 
-  private static String rules(JsonNode schedule) {
+  private static String rules(BackupScheduleView schedule) {
     StringJoiner rules = new StringJoiner(", ");
-    schedule
-        .path("rules")
-        .forEach(
-            rule ->
-                rules.add(
-                    "every "
-                        + rule.path("every").asText()
-                        + " keep "
-                        + rule.path("keep").asText()
-                        + (rule.has("at") ? " at " + TimeOfDayOptions.shown(rule) : "")));
+    for (Rule rule : schedule.rules()) {
+      String at = rule.start() == null ? "" : " at " + TimeOfDayOptions.shown(rule.start());
+      rules.add("every " + rule.every() + " keep " + rule.keep() + at);
+    }
     return rules.toString();
   }
 
-  private static TextTable table(Iterable<JsonNode> schedules) {
+  private static TextTable table(List<BackupScheduleView> schedules) {
     TextTable table = TextTable.headed("SCHEDULE", "VOLUMES", "TARGET", "VERIFY", "RULES");
-    for (JsonNode schedule : schedules) {
+    for (BackupScheduleView schedule : schedules) {
+      BackupScheduleView.Scope scope = schedule.scope();
       String several =
-          schedule.has("label")
-              ? "label " + schedule.path("label").asText()
-              : "class " + schedule.path("serviceClass").asText();
+          scope.label() != null
+              ? "label " + scope.label()
+              : "class " + Objects.toString(scope.serviceClass(), "");
       table.row(
-          schedule.path("id").asText(),
-          schedule.path("volume").asText(several),
-          schedule.path("target").asText(),
-          schedule.path("verifyEvery").asText(NEVER),
+          schedule.id(),
+          Objects.toString(scope.volume(), several),
+          schedule.target(),
+          Objects.toString(schedule.verifyEvery(), NEVER),
           rules(schedule));
     }
     return table;
@@ -239,9 +242,10 @@ final class BackupScheduleCommand implements Runnable {
     @Override
     public void run() {
       shared.requireNothingBefore("all options");
-      ObjectNode answer =
-          ((ObjectNode) shared.connect().get(BackupMixin.STATUS)).retain("schedules");
-      shared.print(answer, () -> table(answer.path("schedules")));
+      Answer<BackupStatusView> status = BackupMixin.status(shared.connect());
+      shared.print(
+          ((ObjectNode) status.json()).retain("schedules"),
+          () -> table(status.value().schedules()));
     }
   }
 

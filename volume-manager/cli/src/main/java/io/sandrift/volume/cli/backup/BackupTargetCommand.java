@@ -1,11 +1,13 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.backups.BackupStatusView;
+import io.sandrift.volume.api.backups.BackupTargetView;
 import io.sandrift.volume.backup.format.BackupKey;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameConverter;
@@ -45,18 +47,18 @@ import picocli.CommandLine.Parameters;
     footer = "  sandrift backup target list")
 final class BackupTargetCommand {
 
-  private static TextTable table(Iterable<JsonNode> targets) {
+  private static TextTable table(List<BackupTargetView> targets) {
     TextTable table = TextTable.headed("TARGET", "URL", "ENCRYPTED", "USE", "IMMUTABLE FOR");
-    for (JsonNode target : targets) {
-      String asOf = target.has("asOf") ? ", as of " + target.path("asOf").asText() : "";
+    for (BackupTargetView target : targets) {
+      String asOf = target.asOf() == null ? "" : ", as of " + target.asOf();
       table.row(
-          target.path("name").asText(),
-          target.path("url").asText(),
-          target.path("encrypted").asBoolean() ? "yes" : "no",
-          target.path("writable").asBoolean() ? "read and write" : "read only" + asOf,
-          target.has("immutableSeconds")
-              ? Words.rounded(Duration.ofSeconds(target.path("immutableSeconds").asLong()))
-              : "-");
+          target.name(),
+          target.url(),
+          target.encrypted() ? "yes" : "no",
+          target.writable() ? "read and write" : "read only" + asOf,
+          target.immutableSeconds() == null
+              ? "-"
+              : Words.rounded(Duration.ofSeconds(target.immutableSeconds())));
     }
     return table;
   }
@@ -207,12 +209,13 @@ final class BackupTargetCommand {
       if (isNewKey) {
         writeNewKey(file);
       }
-      JsonNode target;
+      Answer<BackupTargetView> target;
       try {
         target =
             server.put(
                 BackupMixin.target(String.valueOf(name)),
-                isPlain ? body : body.put("encryptionSecret", SecretFile.token(file)));
+                isPlain ? body : body.put("encryptionSecret", SecretFile.token(file)),
+                BackupTargetView.class);
       } catch (CommandFailure e) {
 
         if (isNewKey && !mayHaveUsedKey(e)) {
@@ -225,15 +228,15 @@ final class BackupTargetCommand {
         }
         throw e;
       }
-      shared.print(target, () -> table(List.of(target)));
+      shared.print(target, added -> table(List.of(added)));
       if (!isPlain) {
         shared.warn(
             "without the key in "
                 + file
                 + " no backup can be restored; keep a copy outside the cluster");
       }
-      target.path("warnings").forEach(warning -> shared.warn(warning.asText()));
-      if (!isReadOnly && asOf == null && !target.path("writable").asBoolean()) {
+      shared.warnAll(target.value().warnings());
+      if (!isReadOnly && asOf == null && !target.value().writable()) {
         shared.warn(
             "another cluster writes there, so this one only reads; if that one is gone, repeat with --take-over");
       }
@@ -265,8 +268,9 @@ final class BackupTargetCommand {
 
     @Override
     public void run() {
-      ObjectNode answer = ((ObjectNode) shared.connect().get(BackupMixin.STATUS)).retain("targets");
-      shared.print(answer, () -> table(answer.path("targets")));
+      Answer<BackupStatusView> status = BackupMixin.status(shared.connect());
+      shared.print(
+          ((ObjectNode) status.json()).retain("targets"), () -> table(status.value().targets()));
     }
   }
 

@@ -1,9 +1,12 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupView;
+import io.sandrift.volume.api.backups.RestorePlanView;
 import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -18,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * Restores all volumes that have a backup but are missing from the cluster, following the restore
@@ -25,13 +29,48 @@ import java.util.concurrent.locks.LockSupport;
  * if the command ends. Used once, by one thread.
  */
 final class BulkRestore {
+  /** The states that only this command gives to a row. */
+  private static final String RESTORED = "restored";
+
+  private static final String FAILED = "failed";
+
+  /** One volume of the plan, with the state that its restore has reached. */
+  private static final class Row {
+    private final BackupView backup;
+
+    /** The part of the plan's JSON that {@code -o json} prints for it. */
+    private final ObjectNode json;
+
+    private String state;
+    private String detail;
+
+    Row(Answer<BackupView> planned) {
+      backup = planned.value();
+      json = (ObjectNode) planned.json();
+      BackupView.Step step = backup.step();
+      state = step == null ? "" : step.state().text();
+      detail = step == null ? "" : step.detail();
+    }
+
+    boolean is(BackupView.State expected) {
+      return state.equals(expected.toString());
+    }
+
+    void set(String newState, String newDetail) {
+      state = newState;
+      detail = newDetail;
+      json.put("state", state).put("detail", detail);
+    }
+  }
+
   private final BackupMixin shared;
   private final AdminClient server;
   private final String path;
-  private final JsonNode plan;
+  private final Answer<RestorePlanView> plan;
+  private final List<Row> rows;
 
   /** The plan's rows whose jobs run, by operation. */
-  private final Map<String, ObjectNode> running = new HashMap<>();
+  private final Map<String, Row> running = new HashMap<>();
 
   BulkRestore(BackupMixin shared, String path, String labels) {
     this.shared = shared;
@@ -40,8 +79,9 @@ final class BulkRestore {
     this.plan =
         server
             .withTimeout(BackupMixin.READ_TIMEOUT)
-            .get(path + "?label=" + ApiPaths.encoded(labels));
-    if (plan.path("volumes").isEmpty()) {
+            .get(path + "?label=" + ApiPaths.encoded(labels), RestorePlanView.class);
+    this.rows = plan.elements("volumes", BackupView.class).stream().map(Row::new).toList();
+    if (rows.isEmpty()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "the target has no such backup; 'sandrift backup list' shows all");
     }
@@ -51,29 +91,26 @@ final class BulkRestore {
    * @param options the fields that each restore's request gets
    */
   void begin(ObjectNode options) {
-    for (JsonNode each : plan.path("volumes")) {
-      ObjectNode row = (ObjectNode) each;
-      if (row.path("state").asText().equals("missing")) {
-        attempt(
-            row,
-            () -> {
-              options.put("volume", row.path("volumeId").asText()).set("backup", row.path("id"));
-              JsonNode job = server.post(path, options);
-              String remark = row.path("detail").asText();
-              List<String> warnings = new ArrayList<>();
-              job.path("warnings").forEach(it -> warnings.add(it.asText()));
-              warnings.removeIf(remark::contains);
-              warnings.add(remark);
-              warnings.stream()
-                  .filter(it -> !it.isEmpty())
-                  .forEach(it -> shared.warn(row.path("volume").asText() + ": " + it));
-              row.put("state", "restoring").set("detail", job.path("id"));
-            });
+    for (Row row : rows) {
+      if (row.is(BackupView.State.MISSING)) {
+        attempt(row, () -> begin(row, options));
       }
-      if (row.path("state").asText().equals("restoring")) {
-        running.put(row.path("detail").asText(), row);
+      if (row.is(BackupView.State.RESTORING)) {
+        running.put(row.detail, row);
       }
     }
+  }
+
+  private void begin(Row row, ObjectNode options) {
+    options.put("volume", row.backup.volumeId()).put("backup", row.backup.id());
+    BackupJobView job = server.post(path, options, BackupJobView.class).value();
+    List<String> warnings = new ArrayList<>(Objects.requireNonNullElse(job.warnings(), List.of()));
+    warnings.removeIf(row.detail::contains);
+    warnings.add(row.detail);
+    warnings.stream()
+        .filter(it -> !it.isEmpty())
+        .forEach(it -> shared.warn(row.backup.volume() + ": " + it));
+    row.set(BackupView.State.RESTORING.toString(), job.operation().id());
   }
 
   /**
@@ -84,10 +121,12 @@ final class BulkRestore {
     while (!running.isEmpty()) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       Set<String> listed =
-          Set.copyOf(server.get(BackupMixin.STATUS).path("jobs").findValuesAsText("id"));
+          BackupMixin.status(server).value().jobs().stream()
+              .map(job -> job.operation().id())
+              .collect(Collectors.toSet());
       for (String operation : List.copyOf(running.keySet())) {
         if (!listed.contains(operation)) {
-          ObjectNode row = Objects.requireNonNull(running.remove(operation));
+          Row row = Objects.requireNonNull(running.remove(operation));
           attempt(
               row,
               () -> {
@@ -95,21 +134,21 @@ final class BulkRestore {
                     new OperationWatch(server, shared.err())
                         .untilDone("/v1/operations/" + operation)
                         .value();
-                row.put("state", "restored").put("detail", job.detail());
+                row.set(RESTORED, job.detail());
               });
         }
       }
     }
   }
 
-  private static void attempt(ObjectNode row, Runnable step) {
+  private static void attempt(Row row, Runnable step) {
     try {
       step.run();
     } catch (CommandFailure e) {
       if (e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.DENIED) {
         throw e;
       }
-      row.put("state", "failed").put("detail", e.getMessage());
+      row.set(FAILED, String.valueOf(e.getMessage()));
     }
   }
 
@@ -117,19 +156,19 @@ final class BulkRestore {
   void report() {
     TextTable table = TextTable.headed("VOLUME", "BACKUP", "MADE", "STATE", "DETAIL");
     List<String> lacking = new ArrayList<>();
-    for (JsonNode row : plan.path("volumes")) {
-      String state = row.path("state").asText();
+    for (Row row : rows) {
+      BackupView.Details details = row.backup.details();
       table.row(
-          row.path("volume").asText(),
-          row.path("id").asText(),
-          row.has("taken") ? BackupReportCommands.age(row.path("taken")) : "-",
-          state,
-          row.path("detail").asText());
-      if (state.equals("failed") || state.equals("unclear")) {
-        lacking.add(row.path("volume").asText());
+          row.backup.volume(),
+          row.backup.id(),
+          details == null ? "-" : BackupReportCommands.age(details.taken()),
+          row.state,
+          row.detail);
+      if (row.state.equals(FAILED) || row.is(BackupView.State.UNCLEAR)) {
+        lacking.add(row.backup.volume());
       }
     }
-    shared.print(plan, () -> table);
+    shared.print(plan.json(), () -> table);
     if (!lacking.isEmpty()) {
       throw new CommandFailure(ExitCode.FAILURE, "not restored: " + Words.listed(lacking));
     }

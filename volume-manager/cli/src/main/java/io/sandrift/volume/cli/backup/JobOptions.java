@@ -1,9 +1,12 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupView;
+import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
 import org.jspecify.annotations.Nullable;
@@ -40,45 +43,53 @@ final class JobOptions {
 
   void run(BackupMixin shared, String path, ObjectNode body) {
     AdminClient server = shared.connect();
-    JsonNode job = server.withTimeout(BackupMixin.READ_TIMEOUT).post(path, withRate(body));
-    JsonNode from = job.path("from");
-    if (from.isObject()) {
-      shared.note(
-          "Taking backup %s of '%s'%s, made %s."
-              .formatted(
-                  from.path("id").asText(),
-                  from.path("volume").asText(),
-                  from.has("renamedTo")
-                      ? " (renamed to '" + from.path("renamedTo").asText() + "')"
-                      : "",
-                  BackupReportCommands.age(from.path("taken"))));
+    Answer<BackupJobView> answer =
+        server
+            .withTimeout(BackupMixin.READ_TIMEOUT)
+            .post(path, withRate(body), BackupJobView.class);
+    BackupJobView job = answer.value();
+    if (job.from() != null) {
+      shared.note(taking(job.from()));
     }
-    if (job.has("before")) {
+    if (job.before() != null) {
       shared
           .err()
           .printf(
               "The state before is kept; 'sandrift snapshot rollback %s' returns to it.%n",
-              job.path("before").asText())
+              job.before())
           .flush();
     }
-    job.path("warnings").forEach(warning -> shared.warn(warning.asText()));
+    shared.warnAll(job.warnings());
     if (isDetached) {
-      shared.printResult(job, "Began " + job.path("id").asText() + ".");
-    } else {
-      ObjectNode done = (ObjectNode) watch(shared, server, job);
-      printDone(shared, job.has("before") ? done.set("before", job.path("before")) : done);
+      shared.printResult(answer.json(), "Began " + job.operation().id() + ".");
+      return;
     }
+    Answer<OperationView> done = watch(shared, server, job);
+    if (job.before() != null) {
+      ((ObjectNode) done.json()).put("before", job.before());
+    }
+    printDone(shared, done);
   }
 
-  static JsonNode watch(BackupMixin shared, AdminClient server, JsonNode job) {
+  private static String taking(BackupView backup) {
+    BackupView.Details details = backup.details();
+    String renamedTo = details == null ? null : details.renamedTo();
+    return "Taking backup %s of '%s'%s, made %s."
+        .formatted(
+            backup.id(),
+            backup.volume(),
+            renamedTo == null ? "" : " (renamed to '" + renamedTo + "')",
+            BackupReportCommands.age(details == null ? null : details.taken()));
+  }
+
+  static Answer<OperationView> watch(BackupMixin shared, AdminClient server, BackupJobView job) {
     return new OperationWatch(server, shared.err())
-        .untilDone(job.at("/links/self").asText())
-        .json();
+        .untilDone(job.operation().links().getOrDefault("self", ""));
   }
 
-  static void printDone(BackupMixin shared, JsonNode job) {
-    shared.printResult(
-        job,
-        job.has("backup") ? "Backup " + job.path("backup").asText() + " is complete." : "Done.");
+  static void printDone(BackupMixin shared, Answer<OperationView> job) {
+    OperationView.BackupWork work = job.value().backupWork();
+    String backup = work == null ? null : work.backup();
+    shared.printResult(job.json(), backup == null ? "Done." : "Backup " + backup + " is complete.");
   }
 }

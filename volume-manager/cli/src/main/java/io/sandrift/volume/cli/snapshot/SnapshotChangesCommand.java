@@ -1,16 +1,17 @@
 package io.sandrift.volume.cli.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sandrift.volume.api.snapshots.ChangeList;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -54,14 +55,15 @@ final class SnapshotChangesCommand implements Runnable {
     if (names.size() > 2) {
       throw shared.misuse("name one snapshot, or two");
     }
-    Stream<JsonNode> ranges = ranges();
+    Stream<Answer<ChangeList>> parts = parts();
     if (!shared.isTable()) {
+      Stream<JsonNode> ranges = parts.flatMap(part -> part.part("ranges").valueStream());
       // Jackson writes an iterator's elements as they come.
       shared.format().stream(shared.out(), Map.of("ranges", ranges.iterator()));
       return;
     }
     shared.out().print(ROW.formatted("OFFSET", "LENGTH", "READS"));
-    ranges.forEachOrdered(this::print);
+    parts.forEachOrdered(part -> part.value().ranges().forEach(this::print));
     shared.out().flush();
     shared.remark(
         "%s: %s of data, %s of zeros"
@@ -70,7 +72,7 @@ final class SnapshotChangesCommand implements Runnable {
   }
 
   /** Requests the first part at once, and further parts as they are needed. */
-  private Stream<JsonNode> ranges() {
+  private Stream<Answer<ChangeList>> parts() {
     AdminClient server = shared.connect();
     String since = names.size() == 2 ? "since=" + names.get(0) + "&" : "";
     String from =
@@ -81,23 +83,20 @@ final class SnapshotChangesCommand implements Runnable {
             + since
             + "offset=";
     return Stream.iterate(
-            server.get(from + 0),
-            part -> !part.isMissingNode(),
+            Optional.of(server.get(from + 0, ChangeList.class)),
+            Optional::isPresent,
             part ->
-                part.has("nextOffset")
-                    ? server.get(from + part.path("nextOffset").asLong())
-                    : MissingNode.getInstance())
-        .flatMap(part -> StreamSupport.stream(part.path("ranges").spliterator(), false));
+                part.map(last -> last.value().nextOffset())
+                    .map(offset -> server.get(from + offset, ChangeList.class)))
+        .map(Optional::orElseThrow);
   }
 
-  private void print(JsonNode range) {
-    long length = range.path("length").asLong();
-    boolean isZero = range.path("zero").asBoolean();
+  private void print(ChangeList.Range range) {
     count++;
-    zeroBytes += isZero ? length : 0;
-    dataBytes += isZero ? 0 : length;
+    zeroBytes += range.zero() ? range.length() : 0;
+    dataBytes += range.zero() ? 0 : range.length();
     shared
         .out()
-        .print(ROW.formatted(range.path("offset").asLong(), length, isZero ? "zeros" : "data"));
+        .print(ROW.formatted(range.offset(), range.length(), range.zero() ? "zeros" : "data"));
   }
 }

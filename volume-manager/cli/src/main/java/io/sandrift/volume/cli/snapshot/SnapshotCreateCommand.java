@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.snapshots.SnapshotList;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
@@ -49,7 +49,8 @@ final class SnapshotCreateCommand implements Runnable {
   public void run() {
     ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), labels);
     names.stream().map(SnapshotName::toString).forEach(request.putArray("names")::add);
-    JsonNode answer = shared.connect().post(SnapshotCommand.SNAPSHOTS, request);
-    shared.print(answer, () -> SnapshotViews.brief(answer.path("snapshots")));
+    shared.print(
+        shared.connect().post(SnapshotCommand.SNAPSHOTS, request, SnapshotList.class),
+        SnapshotViews::brief);
   }
 }

@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.Consent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,11 +46,14 @@ final class SnapshotDeleteCommand implements Runnable {
     String deletion = snapshot.path() + "?force=" + force;
     String dryRun = deletion + "&dryRun=true";
     if (isDryRun) {
-      JsonNode found = server.delete(dryRun);
-      shared.printResult(found, SnapshotViews.deletion(found));
+      Answer<SnapshotView> found = server.delete(dryRun, SnapshotView.class);
+      shared.printResult(found.json(), SnapshotViews.deletion(found.value()));
       return;
     }
-    consent.require(() -> SnapshotViews.deletion(server.delete(dryRun)) + " Delete it?");
+    consent.require(
+        () ->
+            SnapshotViews.deletion(server.delete(dryRun, SnapshotView.class).value())
+                + " Delete it?");
     server.delete(deletion);
     shared.printResult(
         JsonNodeFactory.instance.objectNode().put("deleted", snapshot.name().toString()),

@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.LabelArguments;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,8 @@ final class SnapshotLabelCommand implements Runnable {
   @Override
   public void run() {
     ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
-    JsonNode answer = shared.connect().put(snapshot.path() + "/labels", request);
-    shared.print(answer, () -> SnapshotViews.one(answer));
+    shared.print(
+        shared.connect().put(snapshot.path() + "/labels", request, SnapshotView.class),
+        SnapshotViews::one);
   }
 }

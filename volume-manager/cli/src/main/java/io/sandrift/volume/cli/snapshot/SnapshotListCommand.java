@@ -1,13 +1,16 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.VolumeMixin;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,8 +62,9 @@ final class SnapshotListCommand implements Runnable {
             + !isBrief
             + (volume == null ? "" : "&volume=" + volume)
             + AdminClient.parameter("label", String.join(",", selectors));
-    JsonNode answer = shared.connect().list(SnapshotCommand.SNAPSHOTS + query, "snapshots");
-    JsonNode snapshots = answer.path("snapshots");
+    Answer<SnapshotList> answer =
+        shared.connect().list(SnapshotCommand.SNAPSHOTS + query, "snapshots", SnapshotList.class);
+    List<SnapshotView> snapshots = answer.value().snapshots();
     if (shared.isTable() && snapshots.isEmpty() && !selectors.isEmpty()) {
       shared.err().println("No snapshot matches.");
     } else if (shared.isTable() && snapshots.isEmpty()) {
@@ -70,9 +74,10 @@ final class SnapshotListCommand implements Runnable {
               "No snapshots yet; 'sandrift snapshot create %s:NAME' takes one.%n",
               volume == null ? "VOLUME" : volume);
     } else {
-      shared.print(
-          answer, () -> isBrief ? SnapshotViews.brief(snapshots) : SnapshotViews.list(snapshots));
-      snapshots.findValuesAsText("missing").stream()
+      shared.print(answer, isBrief ? SnapshotViews::brief : SnapshotViews::list);
+      snapshots.stream()
+          .map(SnapshotView::missing)
+          .filter(Objects::nonNull)
           .distinct()
           .forEach(why -> shared.note("Sizes are missing: " + why));
     }

@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.snapshots.SnapshotView;
+import io.sandrift.volume.cli.Answer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -27,8 +28,13 @@ final class SnapshotPublishCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode published =
-        shared.connect().put(snapshot.path() + "/target", JsonNodeFactory.instance.objectNode());
-    shared.print(published, () -> SnapshotViews.one(published));
+    Answer<SnapshotView> published =
+        shared
+            .connect()
+            .put(
+                snapshot.path() + "/target",
+                JsonNodeFactory.instance.objectNode(),
+                SnapshotView.class);
+    shared.print(published, SnapshotViews::one);
   }
 }

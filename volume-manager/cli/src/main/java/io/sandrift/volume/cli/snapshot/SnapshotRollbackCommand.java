@@ -1,7 +1,9 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.snapshots.RollbackView;
+import io.sandrift.volume.api.snapshots.SnapshotView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.Consent;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -59,7 +61,7 @@ final class SnapshotRollbackCommand implements Runnable {
                   .formatted(snapshot.name().volume())),
           shared.err());
     }
-    JsonNode answer =
+    Answer<RollbackView> answer =
         shared
             .connect()
             .post(
@@ -68,14 +70,15 @@ final class SnapshotRollbackCommand implements Runnable {
                     + force
                     + (acceptsLoss ? "&acceptLoss=true" : "")
                     + (dropsStateBefore ? "&keep=false" : ""),
-                JsonNodeFactory.instance.objectNode());
+                JsonNodeFactory.instance.objectNode(),
+                RollbackView.class);
+    SnapshotView before = answer.value().before();
     shared.printResult(
-        answer,
+        answer.json(),
         "Volume '%s' is rolled back to '%s'.".formatted(snapshot.name().volume(), snapshot.name())
-            + (answer.has("damaged") ? " It is damaged: it may have lost data." : "")
-            + (answer.has("before")
-                ? " Snapshot '%s' holds the state before."
-                    .formatted(answer.at("/before/name").asText())
+            + (answer.value().damaged() ? " It is damaged: it may have lost data." : "")
+            + (before != null
+                ? " Snapshot '%s' holds the state before.".formatted(before.name())
                 : ""));
   }
 }

@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.snapshots.SnapshotScheduleList;
+import io.sandrift.volume.api.snapshots.SnapshotScheduleView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.TextConverter;
@@ -85,11 +88,14 @@ final class SnapshotScheduleCommand implements Runnable {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     ArrayNode wanted = body.putArray("schedules");
     Map<Interval, JsonNode> present = new HashMap<>();
-    for (JsonNode schedule : server.get(path(volume)).path("schedules")) {
-      Interval every = Interval.parse(schedule.path("every").asText());
-      present.put(every, schedule);
+    Answer<SnapshotScheduleList> before = server.get(path(volume), SnapshotScheduleList.class);
+    // The schedules are sent back as they were received, with the fields of later releases.
+    for (Answer<SnapshotScheduleView> schedule :
+        before.elements("schedules", SnapshotScheduleView.class)) {
+      Interval every = Interval.parse(schedule.value().every());
+      present.put(every, schedule.json());
       if (!intervals.contains(every)) {
-        wanted.add(schedule);
+        wanted.add(schedule.json());
       }
     }
     for (int i = 0; i < intervals.size(); i++) {
@@ -98,29 +104,31 @@ final class SnapshotScheduleCommand implements Runnable {
       schedule.put("every", intervals.get(i).toString()).put("keep", counts.get(i));
       wanted.add(start.addTo(schedule));
     }
-    print(shared, server.put(path(volume), body));
+    print(shared, server.put(path(volume), body, SnapshotScheduleList.class));
   }
 
   private static String path(@Nullable VolumeName volume) {
     return ApiPaths.VOLUMES + "/" + volume + "/schedules";
   }
 
-  private static void print(AdminMixin shared, JsonNode answer) {
+  private static void print(AdminMixin shared, Answer<SnapshotScheduleList> answer) {
+    shared.print(answer, SnapshotScheduleCommand::table);
+    Warnings.print(answer.value().warnings(), shared.format(), shared.err());
+  }
+
+  private static TextTable table(SnapshotScheduleList list) {
     TextTable table = TextTable.headed("VOLUME", "EVERY", "KEEP", "NEXT", "STATE", "AT");
-    for (JsonNode schedule : answer.path("schedules")) {
-      boolean isPaused = schedule.path("paused").asBoolean();
-      String state =
-          schedule.has("lastError") ? "failing: " + schedule.path("lastError").asText() : "ok";
+    for (SnapshotScheduleView schedule : list.schedules()) {
+      String state = schedule.lastError() == null ? "ok" : "failing: " + schedule.lastError();
       table.row(
-          schedule.path("volume").asText(),
-          schedule.path("every").asText(),
-          schedule.path("keep").asText(),
-          isPaused ? "-" : schedule.path("next").asText(),
-          isPaused ? "starts at promotion" : state,
-          TimeOfDayOptions.shown(schedule));
+          schedule.volume(),
+          schedule.every(),
+          Integer.toString(schedule.keep()),
+          schedule.paused() ? "-" : schedule.next().toString(),
+          schedule.paused() ? "starts at promotion" : state,
+          TimeOfDayOptions.shown(schedule.start()));
     }
-    shared.print(answer, () -> table);
-    Warnings.print(answer, shared.format(), shared.err());
+    return table;
   }
 
   /** {@code sandrift snapshot schedule list}. */
@@ -146,7 +154,11 @@ final class SnapshotScheduleCommand implements Runnable {
     @Override
     public void run() {
       shared.requireNothingBefore("the volume and all options");
-      print(shared, shared.connect().get(volume == null ? "/v1/schedules" : path(volume)));
+      print(
+          shared,
+          shared
+              .connect()
+              .get(volume == null ? "/v1/schedules" : path(volume), SnapshotScheduleList.class));
     }
   }
 
@@ -178,7 +190,9 @@ final class SnapshotScheduleCommand implements Runnable {
           shared,
           shared
               .connect()
-              .delete(volume.path() + "/schedules" + (every == null ? "" : "/" + every)));
+              .delete(
+                  volume.path() + "/schedules" + (every == null ? "" : "/" + every),
+                  SnapshotScheduleList.class));
     }
   }
 

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,7 +19,6 @@ final class SnapshotShowCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode found = shared.connect().get(snapshot.path());
-    shared.print(found, () -> SnapshotViews.one(found));
+    shared.print(shared.connect().get(snapshot.path(), SnapshotView.class), SnapshotViews::one);
   }
 }

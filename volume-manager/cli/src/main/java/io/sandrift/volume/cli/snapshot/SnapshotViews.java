@@ -1,15 +1,15 @@
 package io.sandrift.volume.cli.snapshot;
 
-import static io.sandrift.volume.cli.Cells.listed;
-import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
-import java.time.Instant;
+import io.sandrift.volume.text.Words;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.StringJoiner;
 
 /** Formats the admin API's snapshots as tables and messages. */
@@ -19,126 +19,121 @@ public final class SnapshotViews {
 
   private SnapshotViews() {}
 
-  static TextTable list(JsonNode snapshots) {
+  static TextTable list(SnapshotList list) {
     TextTable table = TextTable.headed("NAME", "TAKEN", "SIZE", "DATA", "FREES", "SHARED", "NOTES");
-    for (JsonNode snapshot : snapshots) {
+    for (SnapshotView snapshot : list.snapshots()) {
+      SnapshotView.Space space = snapshot.space();
       table.row(
-          snapshot.path("name").asText(),
+          snapshot.name(),
           taken(snapshot),
-          sizeIfKnown(snapshot, "sizeBytes"),
-          sizeIfKnown(snapshot, "readBytes"),
-          sizeIfKnown(snapshot, "ownBytes"),
-          sizeIfKnown(snapshot, "sharedBytes"),
+          size(snapshot.sizeBytes()),
+          space == null ? "-" : size(space.readBytes()),
+          space == null ? "-" : size(space.ownBytes()),
+          space == null ? "-" : size(space.sharedBytes()),
           notes(snapshot));
     }
     return table;
   }
 
   /** Returns the table for snapshots whose space wasn't counted. */
-  static TextTable brief(JsonNode snapshots) {
+  static TextTable brief(SnapshotList list) {
     TextTable table = TextTable.headed("NAME", "TAKEN", "SIZE", "NOTES");
-    for (JsonNode snapshot : snapshots) {
-      table.row(
-          snapshot.path("name").asText(),
-          taken(snapshot),
-          sizeIfKnown(snapshot, "sizeBytes"),
-          notes(snapshot));
+    for (SnapshotView snapshot : list.snapshots()) {
+      table.row(snapshot.name(), taken(snapshot), size(snapshot.sizeBytes()), notes(snapshot));
     }
     return table;
   }
 
-  static TextTable one(JsonNode snapshot) {
+  static TextTable one(SnapshotView snapshot) {
     TextTable table =
         TextTable.ofPairs()
-            .row("Name", snapshot.path("name").asText())
+            .row("Name", snapshot.name())
             .row("Taken", taken(snapshot))
-            .row("Size", sizeIfKnown(snapshot, "sizeBytes"));
-    if (snapshot.has("damaged")) {
+            .row("Size", size(snapshot.sizeBytes()));
+    if (snapshot.damaged()) {
       table.row("Content", DAMAGED);
     }
-    if (!snapshot.path(Labels.FIELD).isEmpty()) {
-      table.row("Labels", LabelArguments.shown(snapshot));
+    if (!snapshot.labels().isEmpty()) {
+      table.row("Labels", LabelArguments.shown(snapshot.labels()));
     }
-    if (snapshot.has("volumeDeleted")) {
-      table.row("Volume", "deleted").row("Also named", snapshot.path("reservedName").asText());
+    if (snapshot.deletedVolume() != null) {
+      table.row("Volume", "deleted").row("Also named", snapshot.deletedVolume().reservedName());
     }
-    if (snapshot.has("readBytes")) {
+    SnapshotView.Space space = snapshot.space();
+    if (space != null) {
       table
-          .row("Data", sizeIfKnown(snapshot, "readBytes"))
-          .row("Deleting it alone frees", sizeIfKnown(snapshot, "ownBytes"))
-          .row("Shared", sizeIfKnown(snapshot, "sharedBytes"));
-    } else if (snapshot.has("missing")) {
-      table.row("Sizes are missing", snapshot.path("missing").asText());
+          .row("Data", size(space.readBytes()))
+          .row("Deleting it alone frees", size(space.ownBytes()))
+          .row("Shared", size(space.sharedBytes()));
+    } else if (snapshot.missing() != null) {
+      table.row("Sizes are missing", snapshot.missing());
     }
     holds(snapshot).forEach(hold -> table.row("Held by", hold));
     if (isScheduled(snapshot)) {
-      table.row(
-          "Schedule", "every " + snapshot.path("schedule").asText() + ", which will delete it");
+      table.row("Schedule", "every " + snapshot.schedule() + ", which will delete it");
     }
-    if (!snapshot.path("clones").isEmpty()) {
-      table.row("Clones", listed(snapshot.path("clones")));
+    if (!snapshot.clones().isEmpty()) {
+      table.row("Clones", Words.listed(snapshot.clones()));
     }
-    if (!snapshot.path("published").asBoolean()) {
+    SnapshotView.Publication publication = snapshot.publication();
+    if (!publication.published()) {
       return table.row("Published", "no");
     }
     table.row("Published", "yes, read-only");
-    if (snapshot.has("sessions")) {
-      table.row("Sessions", snapshot.path("sessions").asText());
+    if (publication.sessions() != null) {
+      table.row("Sessions", publication.sessions().toString());
     }
-    table.row("Target", snapshot.path("target").asText());
-    snapshot.path("urls").forEach(url -> table.row("URL", url.asText()));
+    table.row("Target", Objects.toString(publication.target(), ""));
+    publication.urls().forEach(url -> table.row("URL", url));
     return table;
   }
 
   /** Describes the effect of deleting the snapshot. */
-  static String deletion(JsonNode snapshot) {
-    String name = snapshot.path("name").asText();
+  static String deletion(SnapshotView snapshot) {
+    SnapshotView.Space space = snapshot.space();
     String freed =
-        snapshot.has("ownBytes")
+        space != null
             ? "Deleting '%s' would free %s in each copy; %s is shared, and stays."
-                .formatted(
-                    name, sizeIfKnown(snapshot, "ownBytes"), sizeIfKnown(snapshot, "sharedBytes"))
+                .formatted(snapshot.name(), size(space.ownBytes()), size(space.sharedBytes()))
             : "What deleting '%s' would free isn't known: %s."
-                .formatted(name, snapshot.path("missing").asText());
+                .formatted(snapshot.name(), Objects.toString(snapshot.missing(), ""));
     List<String> holds = holds(snapshot);
     return holds.isEmpty() ? freed : freed + " It is held by " + String.join("; ", holds) + ".";
   }
 
-  private static List<String> holds(JsonNode snapshot) {
-    return snapshot.path("holds").findValuesAsText("description");
+  private static List<String> holds(SnapshotView snapshot) {
+    return snapshot.holds().stream().map(SnapshotView.Hold::description).toList();
   }
 
-  private static boolean isScheduled(JsonNode snapshot) {
-    return snapshot.has("schedule") && !snapshot.path("schedule").asText().matches("backup|mirror");
+  private static boolean isScheduled(SnapshotView snapshot) {
+    return snapshot.schedule() != null && !snapshot.schedule().matches("backup|mirror");
   }
 
-  private static String notes(JsonNode snapshot) {
+  private static String notes(SnapshotView snapshot) {
     StringJoiner notes = new StringJoiner("; ");
-    if (snapshot.has("damaged")) {
+    if (snapshot.damaged()) {
       notes.add(DAMAGED);
     }
-    if (snapshot.has("volumeDeleted")) {
+    if (snapshot.deletedVolume() != null) {
       notes.add("its volume is deleted");
     }
-    if (snapshot.path("published").asBoolean()) {
+    if (snapshot.publication().published()) {
       notes.add("published");
     }
     holds(snapshot).forEach(hold -> notes.add("held by " + hold));
     if (isScheduled(snapshot)) {
-      notes.add("every " + snapshot.path("schedule").asText());
+      notes.add("every " + snapshot.schedule());
     }
-    if (!snapshot.path("clones").isEmpty()) {
-      notes.add("origin of " + listed(snapshot.path("clones")));
+    if (!snapshot.clones().isEmpty()) {
+      notes.add("origin of " + Words.listed(snapshot.clones()));
     }
-    if (!snapshot.path(Labels.FIELD).isEmpty()) {
-      notes.add(LabelArguments.shown(snapshot));
+    if (!snapshot.labels().isEmpty()) {
+      notes.add(LabelArguments.shown(snapshot.labels()));
     }
     return notes.toString();
   }
 
-  private static String taken(JsonNode snapshot) {
-    return Instant.parse(snapshot.path("taken").asText())
-        .truncatedTo(ChronoUnit.SECONDS)
-        .toString();
+  private static String taken(SnapshotView snapshot) {
+    return snapshot.taken().truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

@@ -1,0 +1,27 @@
+package io.sandrift.volume.api.backups;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.operations.OperationView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job that backs up, restores, verifies or collects.
+ *
+ * @param before the snapshot of the volume that a restore overwrites
+ * @param warnings null in a list, and for a restore that has none
+ * @param from the backup that a restore has chosen
+ */
+@AnswerOf({
+  "POST /v1/backup-targets/{target}/backups",
+  "POST /v1/backup-targets/{target}/restores",
+  "POST /v1/backup-targets/{target}/verifications",
+  "POST /v1/backup-targets/{target}/collections",
+  "POST /v1/backup-standbys/{volume}/promotion 202"
+})
+public record BackupJobView(
+    @JsonUnwrapped OperationView operation,
+    @Nullable String before,
+    @Nullable List<String> warnings,
+    @Nullable BackupView from) {}

@@ -1,0 +1,80 @@
+package io.sandrift.volume.api.snapshots;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sandrift.volume.api.AnswerOf;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot of a volume. Exports and imports rely on the required fields, so an answer without one
+ * of them is refused.
+ *
+ * @param number identifies the snapshot within its lineage, even if its name is used again
+ * @param sizeBytes the volume's size when the snapshot was taken
+ * @param damaged whether it may have lost data
+ * @param deletedVolume null unless the snapshot has outlived its volume
+ * @param space null if it wasn't requested, or couldn't be counted
+ * @param missing why the space couldn't be counted
+ * @param schedule the interval of the schedule that took it, or {@code backup} or {@code mirror}
+ */
+@AnswerOf({
+  "GET /v1/snapshots/{snapshot}",
+  "DELETE /v1/snapshots/{snapshot}",
+  "PUT /v1/snapshots/{snapshot}/labels",
+  "PUT /v1/snapshots/{snapshot}/target",
+  "DELETE /v1/snapshots/{snapshot}/target"
+})
+public record SnapshotView(
+    String name,
+    String volume,
+    @JsonProperty(required = true) String lineage,
+    @JsonProperty(required = true) long number,
+    Instant taken,
+    @JsonProperty(required = true) long sizeBytes,
+    int blockBytes,
+    Map<String, String> labels,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean damaged,
+    @JsonUnwrapped @Nullable DeletedVolume deletedVolume,
+    @JsonUnwrapped @Nullable Space space,
+    @Nullable String missing,
+    @Nullable String schedule,
+    List<String> clones,
+    List<Hold> holds,
+    @JsonUnwrapped Publication publication) {
+
+  /**
+   * The deletion of the snapshot's volume.
+   *
+   * @param reservedName finds the snapshot even if the volume's name is used again
+   */
+  public record DeletedVolume(Instant volumeDeleted, String reservedName) {}
+
+  /**
+   * The space that the snapshot takes in one copy.
+   *
+   * @param readBytes all of its data
+   * @param ownBytes what deleting it alone would free
+   * @param sharedBytes what a volume or another snapshot also reads
+   */
+  public record Space(long readBytes, long ownBytes, long sharedBytes) {}
+
+  /**
+   * Something that needs the snapshot, such as a clone or a backup job.
+   *
+   * @param holder a volume, an operation or a backup target
+   */
+  public record Hold(String kind, String holder, String description, boolean refusesDeletion) {}
+
+  /**
+   * Whether and where the snapshot is a read-only iSCSI target.
+   *
+   * @param target null unless it is published
+   * @param sessions at all servers; null unless this one published snapshot was requested
+   */
+  public record Publication(
+      boolean published, @Nullable String target, List<String> urls, @Nullable Integer sessions) {}
+}
