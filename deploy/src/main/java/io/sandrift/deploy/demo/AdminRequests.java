@@ -13,6 +13,8 @@ import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.monitoring.LoadView;
+import io.sandrift.volume.api.monitoring.ServerLoadView;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,8 +84,8 @@ record AdminRequests(HostPort admin) {
    */
   boolean knowsEqualCapacities(int servers) throws IOException {
     LongSummaryStatistics bytes = new LongSummaryStatistics();
-    for (JsonNode server : get("/v1/load").path("servers")) {
-      bytes.accept(server.path("capacityBytes").asLong());
+    for (ServerLoadView server : get("/v1/load", LoadView.class).servers()) {
+      bytes.accept(server.measuredOrZero().usage().capacityBytes());
     }
     return bytes.getCount() >= servers && bytes.getMin() > 0.9 * bytes.getMax();
   }
@@ -107,7 +109,7 @@ record AdminRequests(HostPort admin) {
   /** False also if the server doesn't answer. */
   boolean hasEndedDrains() {
     try {
-      return AnswerJson.read(get("/v1/disks"), DisksView.class).disks().stream()
+      return get("/v1/disks", DisksView.class).disks().stream()
           .noneMatch(disk -> disk.state().is(DiskView.State.DRAINING));
     } catch (IOException e) {
       return false;
@@ -119,17 +121,17 @@ record AdminRequests(HostPort admin) {
   }
 
   private PlannerView planner() throws IOException {
-    return AnswerJson.read(get("/v1/balance"), BalanceView.class).planner();
+    return get("/v1/balance", BalanceView.class).planner();
   }
 
   /** The servers that are saturated or impaired, in words. */
   List<String> overloadedServers() throws IOException {
     List<String> overloadedServers = new ArrayList<>();
-    for (JsonNode server : get("/v1/load").path("servers")) {
-      if (server.hasNonNull("impairment")) {
-        overloadedServers.add(server.at("/impairment/summary").asText());
-      } else if (server.path("pressure").asDouble() > 1) {
-        overloadedServers.add(server.path("server").asText() + " is saturated");
+    for (ServerLoadView server : get("/v1/load", LoadView.class).servers()) {
+      if (server.impairment() != null) {
+        overloadedServers.add(server.impairment().summary());
+      } else if (server.pressure() > 1) {
+        overloadedServers.add(server.server() + " is saturated");
       }
     }
     return overloadedServers;
@@ -138,8 +140,7 @@ record AdminRequests(HostPort admin) {
   /** Returns all problems and warnings that the dashboard shows. */
   List<String> troubles() throws IOException {
     List<String> troubles = overloadedServers();
-    ClusterStatusView.Diagnosis diagnosis =
-        AnswerJson.read(get("/v1/cluster"), ClusterStatusView.class).diagnosis();
+    ClusterStatusView.Diagnosis diagnosis = get("/v1/cluster", ClusterStatusView.class).diagnosis();
     troubles.addAll(diagnosis.problems());
     troubles.addAll(diagnosis.warnings());
 
@@ -147,7 +148,7 @@ record AdminRequests(HostPort admin) {
   }
 
   MirrorView mirror(String name) throws IOException {
-    return AnswerJson.read(get("/v1/mirrors/" + name), MirrorView.class);
+    return get("/v1/mirrors/" + name, MirrorView.class);
   }
 
   /** The value of a metric without labels. */
@@ -158,6 +159,10 @@ record AdminRequests(HostPort admin) {
         .map(line -> (long) Double.parseDouble(line.substring(metric.length())))
         .findFirst()
         .orElseThrow(() -> new IOException(admin + " has no metric " + metric));
+  }
+
+  private <T extends Record> T get(String path, Class<T> type) throws IOException {
+    return AnswerJson.read(get(path), type);
   }
 
   private JsonNode get(String path) throws IOException {

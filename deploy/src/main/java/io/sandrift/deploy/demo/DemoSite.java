@@ -1,8 +1,8 @@
 package io.sandrift.deploy.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
+import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -81,7 +81,7 @@ record DemoSite(
   }
 
   /** Runs a command, and returns its result. */
-  JsonNode query(String command) throws IOException {
-    return Json.MAPPER.readTree(run(command + " -o json"));
+  <T extends Record> T query(String command, Class<T> type) throws IOException {
+    return AnswerJson.read(Json.MAPPER.readTree(run(command + " -o json")), type);
   }
 }

@@ -4,6 +4,9 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PairTokenView;
+import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.io.IOException;
@@ -97,7 +100,9 @@ final class TwoSitesScene {
         new ByteSize(ShopHost.CATALOG_BYTES));
     narrator.detail("east# sandrift mirror token");
     west.show(
-        "mirror pair east " + east.query("mirror token").path("token").asText() + " --as west");
+        "mirror pair east "
+            + east.query("mirror token", PairTokenView.class).token()
+            + " --as west");
     east.show("mirror create shop db log --to west --every 10s");
     narrator.say("The host takes orders, and writes each to log and then to db.");
     // The second new point was certainly taken after the first order.
@@ -165,7 +170,8 @@ final class TwoSitesScene {
   private void verifyDivergedOrders() throws IOException, InterruptedException {
     for (String volume : VOLUMES) {
       String snapshot =
-          east.query("snapshot list " + volume).findValuesAsText("name").stream()
+          east.query("snapshot list " + volume, SnapshotList.class).snapshots().stream()
+              .map(SnapshotView::name)
               .filter(name -> name.startsWith(volume + ":diverged-"))
               .findFirst()
               .orElseThrow(() -> new IOException("east has kept no snapshot of " + volume));

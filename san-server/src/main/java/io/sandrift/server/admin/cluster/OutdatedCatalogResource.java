@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -11,6 +9,9 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.api.cluster.ServerHealthView;
+import io.sandrift.volume.api.monitoring.AlertList;
+import io.sandrift.volume.api.monitoring.AlertView;
+import io.sandrift.volume.api.monitoring.HealthView;
 import java.time.Instant;
 import java.util.List;
 
@@ -43,7 +44,7 @@ public final class OutdatedCatalogResource implements AdminResource {
   @Override
   public void routes(AdminRoutes routes) {
     routes
-        .page("/health/live", Role.ANYONE, exchange -> exchange.answer(status("live")))
+        .page("/health/live", Role.ANYONE, exchange -> exchange.answer(HealthView.live()))
         .page("/health/ready", Role.ANYONE, exchange -> exchange.answer(503, notReady()))
         .page("/v1/whoami", Role.VIEWER.orPrefix(), UsersResource::whoami)
         .page("/v1/cluster", Role.VIEWER, exchange -> exchange.answer(cluster()))
@@ -61,15 +62,8 @@ public final class OutdatedCatalogResource implements AdminResource {
             });
   }
 
-  private static ObjectNode status(String word) {
-    return JsonNodeFactory.instance.objectNode().put("status", word);
-  }
-
-  private ObjectNode notReady() {
-    ObjectNode view = status("not ready");
-    view.putArray("reasons").add(problem);
-    view.putArray("warnings");
-    return view;
+  private HealthView notReady() {
+    return HealthView.readiness(List.of(problem), List.of());
   }
 
   private ClusterStatusView cluster() {
@@ -85,16 +79,16 @@ public final class OutdatedCatalogResource implements AdminResource {
         new ClusterStatusView.Diagnosis(List.of(problem), null, List.of(), null));
   }
 
-  private ObjectNode alerts() {
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    view.putArray("alerts")
-        .addObject()
-        .put("name", AlertType.CATALOG_OUTDATED.toString())
-        .put("severity", "critical")
-        .put("server", self.value())
-        .put("since", since.toString())
-        .put("summary", problem);
-    return view;
+  private AlertList alerts() {
+    return new AlertList(
+        List.of(
+            new AlertView(
+                AlertType.CATALOG_OUTDATED.toString(),
+                "critical",
+                self.value(),
+                since,
+                problem,
+                null)));
   }
 
   private static String metrics() {

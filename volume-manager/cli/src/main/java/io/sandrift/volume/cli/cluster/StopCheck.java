@@ -2,11 +2,11 @@ package io.sandrift.volume.cli.cluster;
 
 import static io.sandrift.volume.text.Words.listed;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.ServerList;
 import io.sandrift.volume.api.cluster.ServerView;
+import io.sandrift.volume.api.monitoring.AlertList;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public record StopCheck(
         client.get(ServerListCommand.SERVERS, ServerList.class).value(),
         client.get("/v1/cluster", ClusterStatusView.class).value(),
         client.get(ClusterMembersCommand.PATH, EnsembleView.class).value(),
-        client.get("/v1/alerts"));
+        client.get("/v1/alerts", AlertList.class).value());
   }
 
   static StopCheck of(
@@ -50,7 +50,7 @@ public record StopCheck(
       ServerList list,
       ClusterStatusView cluster,
       EnsembleView ensemble,
-      JsonNode alerts) {
+      AlertList alerts) {
     String id = server.id();
     List<String> obstacles = new ArrayList<>();
     List<ServerView> others =
@@ -85,17 +85,13 @@ public record StopCheck(
   /**
    * The servers that belong to the cluster, and aren't listed. An external ZooKeeper has no roster.
    */
-  private static Stream<String> absent(ServerList list, EnsembleView ensemble, JsonNode alerts) {
+  private static Stream<String> absent(ServerList list, EnsembleView ensemble, AlertList alerts) {
     List<String> listed = list.servers().stream().map(ServerView::id).toList();
     return Stream.concat(
             ensemble.machines().stream()
                 .filter(each -> each.hasServer() && !each.leaving())
                 .map(EnsembleView.Machine::name),
-            alerts
-                .path("alerts")
-                .valueStream()
-                .filter(each -> each.path("name").asText().equals("ServerDown"))
-                .map(each -> each.path("server").asText()))
+            alerts.downServers().stream())
         .distinct()
         .filter(each -> !listed.contains(each));
   }

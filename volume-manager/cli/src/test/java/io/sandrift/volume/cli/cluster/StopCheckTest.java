@@ -2,13 +2,13 @@ package io.sandrift.volume.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.ServerList;
 import io.sandrift.volume.api.cluster.ServerView;
+import io.sandrift.volume.api.monitoring.AlertList;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +41,7 @@ class StopCheckTest {
             answer(
                 "{'machines':[{'name':'b','role':'voter','running':" + votes + "}]}",
                 EnsembleView.class),
-            json("{}"));
+            answer("{}", AlertList.class));
 
     if (reason == null) {
       assertThat(check.reasons()).isEmpty();
@@ -60,7 +60,9 @@ class StopCheckTest {
             answer(
                 "{'machines':[{'name':'a','hasServer':true},{'name':'b','hasServer':true,'running':true}]}",
                 EnsembleView.class),
-            json("{'alerts':[{'name':'ServerDown','server':'c'}]}"));
+            answer(
+                "{'alerts':[{'name':'ServerDown','server':'c','since':'2026-01-01T12:00:00Z'}]}",
+                AlertList.class));
 
     assertThat(check.obstacles())
         .map(each -> each.substring(0, 9))
@@ -68,10 +70,6 @@ class StopCheckTest {
   }
 
   private static <T extends Record> T answer(String text, Class<T> type) throws IOException {
-    return AnswerJson.read(json(text), type);
-  }
-
-  private static JsonNode json(String text) throws IOException {
-    return Json.MAPPER.readTree(text.replace('\'', '"'));
+    return AnswerJson.read(Json.MAPPER.readTree(text.replace('\'', '"')), type);
   }
 }
