@@ -24,8 +24,6 @@ public final class RedundancyCache {
 
   private volatile Map<VolumeId, Redundancy> known = Map.of();
 
-  private volatile List<Redundancy> unreachable = List.of();
-
   /** Kept while it is equal, so that results share it and compare it by identity. */
   private Servers servers = new Servers(Map.of(), Map.of());
 
@@ -56,14 +54,7 @@ public final class RedundancyCache {
     Map<VolumeId, Redundancy> byVolume = new HashMap<>(2 * results.size());
     results.forEach(each -> byVolume.put(each.volume().id(), each));
     known = byVolume;
-    unreachable =
-        results.stream().filter(each -> each.state() == Redundancy.State.UNREACHABLE).toList();
     return Collections.unmodifiableMap(byVolume);
-  }
-
-  /** The volumes that had unreachable data at the last check of all volumes. */
-  public List<Redundancy> unreachable() {
-    return unreachable;
   }
 
   /** Computes volumes' redundancy from the reports of one poll of all servers. */

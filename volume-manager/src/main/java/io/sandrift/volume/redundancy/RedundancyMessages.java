@@ -69,14 +69,12 @@ public final class RedundancyMessages {
    * @param after how long a replica may be away before it is replaced
    * @param isRunning whether a server is registered, even if it doesn't answer
    * @param outage the absent servers, if they are so many that nothing is rebuilt
-   * @param unreachable the volumes whose data keep a server from being removed
    */
   public record Rebuilds(
       Duration after,
       Predicate<ServerId> isRemoved,
       Predicate<ServerId> isRunning,
-      List<ServerId> outage,
-      List<Redundancy> unreachable) {}
+      List<ServerId> outage) {}
 
   /** What an administrator can do; empty if there is no need. */
   public static Optional<String> advice(Redundancy volume, Rebuilds rebuilds) {
@@ -190,17 +188,24 @@ public final class RedundancyMessages {
     if (!volume.hasEnoughServers()) {
       return start + ", or add a server";
     }
-    ServerId first = away.iterator().next();
-    List<VolumeName> lost =
-        new ServerRemovalMessages(first, rebuilds.unreachable).unreachableVolumes();
-    String remove =
-        "'sandrift server remove %s'".formatted(first)
-            + (lost.isEmpty() ? "" : ", once you have recovered or deleted " + Words.listed(lost));
+    String ifLost = ifServerIsLost(away.size() == 1 ? Words.listed(away) : "a server");
     return rebuilds.outage.isEmpty()
-        ? "%s; copies that are away for %s are made anew where there is free space, or at once by %s"
-            .formatted(start, Words.rounded(rebuilds.after), remove)
-        : "%s; nothing is rebuilt while %s are all down, as a switch or a power line may have failed. Remove a server that is permanently lost with %s"
-            .formatted(start, Words.listed(rebuilds.outage), remove);
+        ? "%s; copies that are missing for %s are rebuilt where there is free space; %s"
+            .formatted(start, Words.rounded(rebuilds.after), ifLost)
+        : "%s; nothing is rebuilt while %s are all down, as a switch or a power line may have failed; %s"
+            .formatted(start, Words.listed(rebuilds.outage), ifLost);
+  }
+
+  /**
+   * The advice for a server that is permanently lost. It names the procedure and not the command,
+   * because removing a server before another is added can end failover.
+   *
+   * @param subject the server, as the sentence refers to it
+   */
+  public static String ifServerIsLost(String subject) {
+    return "if "
+        + subject
+        + " won't come back, follow docs/troubleshooting/recovery.md#a-dead-machine";
   }
 
   private static String lacking(Redundancy volume) {

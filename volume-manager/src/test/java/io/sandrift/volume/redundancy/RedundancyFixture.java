@@ -24,7 +24,7 @@ import java.util.Set;
 final class RedundancyFixture {
   static final RedundancyMessages.Rebuilds NO_OTHER_TROUBLE =
       new RedundancyMessages.Rebuilds(
-          Duration.ofMinutes(15), server -> false, server -> false, List.of(), List.of());
+          Duration.ofMinutes(15), server -> false, server -> false, List.of());
 
   private final List<PartitionState> entries = new ArrayList<>();
   private final Map<ServerId, VolumeReplicaReport> reports = new HashMap<>();

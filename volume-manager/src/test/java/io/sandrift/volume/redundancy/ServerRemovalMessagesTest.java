@@ -5,8 +5,12 @@ import static io.sandrift.volume.redundancy.RedundancyFixture.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Server c is being removed. */
 @Tag("S11")
 class ServerRemovalMessagesTest {
+
+  private static final String PROCEDURE = "docs/troubleshooting/recovery.md#a-dead-machine";
 
   @Test
   void theServerWithTheLastCopyIsTheOneToBringBack() {
@@ -69,33 +75,39 @@ class ServerRemovalMessagesTest {
             RedundancyMessages.advice(
                 volume,
                 new RedundancyMessages.Rebuilds(
-                    Duration.ofMinutes(15),
-                    id("c")::equals,
-                    server -> false,
-                    List.of(),
-                    List.of())))
+                    Duration.ofMinutes(15), id("c")::equals, server -> false, List.of())))
         .contains("copies are made in turn, at servers that have free space and aren't drained");
   }
 
   @Test
   void noRebuildIsPromisedDuringAnOutage() {
-    assertThat(advice(ids("cd"), List.of()))
+    assertThat(advice(ids("cd")))
         .contains("nothing is rebuilt while c, d are all down")
-        .endsWith("'sandrift server remove c'");
+        .endsWith("if c won't come back, follow " + PROCEDURE);
   }
 
   @Test
-  void aRemovalThatWouldBeRefusedIsAdvisedWithWhatComesFirst() {
-    Redundancy stranded = new RedundancyFixture(1, 1).partition("c", "c").away("c").judged();
-    assertThat(advice(List.of(), List.of(stranded)))
-        .endsWith("'sandrift server remove c', once you have recovered or deleted db");
+  void theAdviceForAServerThatIsDownNamesTheProcedureInsteadOfTheCommand() {
+    assertThat(advice(List.of()))
+        .startsWith("start c;")
+        .endsWith("if c won't come back, follow " + PROCEDURE)
+        .doesNotContain("server remove");
   }
 
-  private static String advice(List<ServerId> outage, List<Redundancy> unreachable) {
+  @Test
+  void theManualHasTheProcedureThatTheAdviceNames() throws IOException {
+    String[] link = RedundancyMessages.ifServerIsLost("it").replaceFirst(".* ", "").split("#");
+
+    assertThat(Files.readAllLines(Path.of("..", link[0])))
+        .map(line -> line.toLowerCase(Locale.ROOT))
+        .contains("## " + link[1].replace('-', ' '));
+  }
+
+  private static String advice(List<ServerId> outage) {
     return RedundancyMessages.advice(
             new RedundancyFixture(2, 1).partition("ac", "a").away("c").judged(),
             new RedundancyMessages.Rebuilds(
-                Duration.ofMinutes(15), server -> false, server -> false, outage, unreachable))
+                Duration.ofMinutes(15), server -> false, server -> false, outage))
         .orElseThrow();
   }
 

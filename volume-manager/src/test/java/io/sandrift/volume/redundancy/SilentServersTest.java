@@ -63,11 +63,7 @@ class SilentServersTest {
     return RedundancyMessages.advice(
             unreachable,
             new RedundancyMessages.Rebuilds(
-                Duration.ofMinutes(15),
-                server -> false,
-                ids(running)::contains,
-                List.of(),
-                List.of()))
+                Duration.ofMinutes(15), server -> false, ids(running)::contains, List.of()))
         .orElseThrow();
   }
 }

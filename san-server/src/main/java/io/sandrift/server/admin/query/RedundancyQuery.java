@@ -174,8 +174,7 @@ public final class RedundancyQuery {
         rebuildAfter,
         causes.isRemoved,
         this::isRunning,
-        servers.isOutage() ? servers.missing() : List.of(),
-        assessments.unreachable());
+        servers.isOutage() ? servers.missing() : List.of());
   }
 
   /** What keeps the copies of these volumes in one zone. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
+import io.sandrift.volume.redundancy.RedundancyMessages;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -197,11 +198,11 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
                                 : now - absentMillis.applyAsLong(each.getKey())),
                         AlertType.SERVER_DOWN,
                         each.getKey(),
-                        "server %s %s; start it, or run 'sandrift server remove %s' if it won't come back"
+                        "server %s %s; start it, or %s"
                             .formatted(
                                 each.getKey(),
                                 each.getValue().state() == State.LOST ? "is down" : "was stopped",
-                                each.getKey())));
+                                RedundancyMessages.ifServerIsLost("it"))));
   }
 
   /**

@@ -149,6 +149,19 @@ class AlertStateTest {
   }
 
   @Test
+  void theAlertOfAServerThatIsDownNamesTheProcedureInsteadOfTheCommand() {
+    see(process(1));
+    board = board.withStopped(process(1), now);
+
+    assertThat(board.serversDown(now, server -> 10_000))
+        .singleElement()
+        .extracting(Alert::summary)
+        .asString()
+        .endsWith("recovery.md#a-dead-machine")
+        .doesNotContain("server remove");
+  }
+
+  @Test
   void aClockThatIsSetBackHoldsNoAlertUp() {
     find(1, MISSING);
     now -= 900_000;
