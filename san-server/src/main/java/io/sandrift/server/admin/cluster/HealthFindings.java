@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class HealthFindings {
 
-  private static final String OVER = "over, and its alert clears soon: ";
+  /** Precedes the summary of an alert that is still open after its cause has ended. */
+  private static final String RESOLVED =
+      "this problem has ended, and its alert will clear shortly: ";
 
   /** The live check detects these conditions itself, sooner than the alerts and in more detail. */
   private static final List<AlertType> COVERED_BY_LIVE_CHECK =
@@ -61,10 +63,10 @@ final class HealthFindings {
       boolean isCritical = isCritical(alert);
       if (COVERED_BY_LIVE_CHECK.stream().anyMatch(alert::is)) {
         if (causes.isEmpty()) {
-          add(new Entry(isCritical, OVER + alert.summary(), alert));
+          add(new Entry(isCritical, RESOLVED + alert.summary(), alert));
         }
       } else if (disks.isOver(alert)) {
-        add(new Entry(isCritical, OVER + alert.summary(), alert));
+        add(new Entry(isCritical, RESOLVED + alert.summary(), alert));
       } else if (!isAlreadyReported(alert, gone)) {
         add(new Entry(isCritical, alert.summary(), alert));
       }

@@ -17,12 +17,22 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class HealthFindingsTest {
 
+  private static final String ENDED =
+      "this problem has ended, and its alert will clear shortly: trouble";
+
   @Test
   void aCriticalAlertIsAProblem() {
     JsonNode status = status(List.of(), Set.of(), AlertType.DISK_MISSING);
 
     assertThat(status.path("health").asText()).isEqualTo("degraded");
     assertThat(status.path("problems")).extracting(JsonNode::asText).containsExactly("trouble");
+  }
+
+  @Test
+  void aWarningThatOutlastsItsCauseSaysThatTheProblemHasEnded() {
+    JsonNode status = status(List.of(), Set.of(), AlertType.COPIES_MISSING);
+
+    assertThat(status.path("warnings")).extracting(JsonNode::asText).containsExactly(ENDED);
   }
 
   @Test
@@ -48,7 +58,7 @@ class HealthFindingsTest {
     JsonNode status = status(List.of(), Set.of(), type);
 
     assertThat(status.path("health").asText()).isEqualTo("degraded");
-    assertThat(status.path("problems").path(0).asText()).startsWith("over");
+    assertThat(status.path("problems").path(0).asText()).isEqualTo(ENDED);
   }
 
   @ParameterizedTest
@@ -57,8 +67,7 @@ class HealthFindingsTest {
     DeadDisks atA = new DeadDisks(Map.of("a", List.of("d1"), "b", List.of()));
     DeadDisks atB = new DeadDisks(Map.of("a", List.of(), "b", List.of("d1")));
 
-    assertThat(status(List.of(), Set.of(), atA, type).at("/problems/0").asText())
-        .startsWith("over");
+    assertThat(status(List.of(), Set.of(), atA, type).at("/problems/0").asText()).isEqualTo(ENDED);
     assertThat(status(List.of(), Set.of(), atB, type).at("/problems/0").asText())
         .isEqualTo("trouble");
   }
