@@ -1,5 +1,11 @@
 package io.sandrift.deploy.help;
 
+import io.sandrift.volume.api.backups.BackupStatusView;
+import io.sandrift.volume.api.backups.BackupTargetView;
+import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerView;
+import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.api.volumes.TrashView;
 import io.sandrift.volume.api.volumes.VolumeList;
 import io.sandrift.volume.api.volumes.VolumeView;
@@ -94,9 +100,19 @@ final class CompletionCandidates {
       case "DELETED" ->
           server().get("/v1/trash", TrashView.class).value().volumes().stream()
               .map(TrashView.Entry::name);
-      case "VOLUME:NAME" -> names("/v1/snapshots", "snapshots", "name");
-      case "TARGET" -> names("/v1/backups", "targets", "name");
-      case "SERVER" -> names("/v1/servers", "servers", "id");
+      case "VOLUME:NAME" ->
+          server()
+              .list("/v1/snapshots", "snapshots", SnapshotList.class)
+              .value()
+              .snapshots()
+              .stream()
+              .map(SnapshotView::name);
+      case "TARGET" ->
+          server().get("/v1/backups", BackupStatusView.class).value().targets().stream()
+              .map(BackupTargetView::name);
+      case "SERVER" ->
+          server().get("/v1/servers", ServerList.class).value().servers().stream()
+              .map(ServerView::id);
       default -> Stream.empty();
     };
   }
@@ -130,14 +146,5 @@ final class CompletionCandidates {
 
   private AdminClient server() {
     return admin.connect().withTimeout(RESPONSE_TIMEOUT);
-  }
-
-  private Stream<String> names(String path, String list, String field) {
-    AdminClient server = server();
-    boolean isPaged = path.equals("/v1/snapshots");
-    return (isPaged ? server.list(path, list) : server.get(path))
-        .path(list)
-        .valueStream()
-        .map(each -> each.path(field).asText());
   }
 }

@@ -2,7 +2,6 @@ package io.sandrift.server.admin.query;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.volumes.RedundancyView;
@@ -103,10 +102,6 @@ public final class Views {
 
   public static List<String> texts(Collection<?> named) {
     return named.stream().map(Object::toString).toList();
-  }
-
-  public static ArrayNode names(List<?> named, int most) {
-    return names(named.subList(0, Math.min(most, named.size())));
   }
 
   public static ArrayNode names(Collection<?> named) {

@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.Labels;
@@ -59,13 +58,6 @@ public final class LabelArguments {
   public static String shown(Map<String, String> labels) {
     return labels.entrySet().stream()
         .map(label -> label.getKey() + "=" + label.getValue())
-        .collect(Collectors.joining(","));
-  }
-
-  /** The same for an answer that has no record. */
-  public static String shown(JsonNode labelled) {
-    return labelled.path(Labels.FIELD).properties().stream()
-        .map(label -> label.getKey() + "=" + label.getValue().asText())
         .collect(Collectors.joining(","));
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.List;
@@ -15,10 +14,5 @@ public final class Warnings {
       warnings.forEach(warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning)));
       out.flush();
     }
-  }
-
-  /** The same for an answer that has no record. */
-  public static void print(JsonNode answer, OutputFormat format, PrintWriter out) {
-    print(answer.path("warnings").valueStream().map(JsonNode::asText).toList(), format, out);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.api.operations.OperationView;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeName;
@@ -188,9 +189,9 @@ final class VolumeCreateCommand implements Runnable {
     try {
       return from.contains(":")
           ? server
-              .get(SnapshotCommand.SNAPSHOTS + "/" + from + "?sizes=false")
-              .path("blockBytes")
-              .asInt()
+              .get(SnapshotCommand.SNAPSHOTS + "/" + from + "?sizes=false", SnapshotView.class)
+              .value()
+              .blockBytes()
           : server
               .get(ApiPaths.VOLUMES + "/" + from, VolumeView.class)
               .value()
