@@ -6,6 +6,7 @@ import io.sandrift.volume.api.cluster.AddressUsersView;
 import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.ServerList;
 import io.sandrift.volume.api.cluster.ServerView;
+import io.sandrift.volume.api.volumes.TrashView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
@@ -122,7 +123,7 @@ public final class ServerRemoveCommand implements Runnable {
   }
 
   private static boolean hasTrash(AdminClient client) {
-    return !client.get("/v1/trash").path("volumes").isEmpty();
+    return !client.get("/v1/trash", TrashView.class).value().volumes().isEmpty();
   }
 
   private boolean isRunning(AdminClient client) {
