@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
@@ -8,6 +7,8 @@ import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.api.operations.OperationState;
+import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
@@ -23,8 +24,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Creates clones for the admin API: linked ones, which share their origin's data, and independent
@@ -93,12 +94,9 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     return KIND + "-" + clone.id();
   }
 
-  /** Extends {@code others} with the field {@code copy} for volumes that are being copied. */
-  public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
-    return volume ->
-        volume.isBeingCopied()
-            ? others.apply(volume).set("copy", operation(volume).view())
-            : others.apply(volume);
+  /** The operation that fills a volume, while it is being copied. */
+  public Optional<OperationView> copyOf(Volume volume) {
+    return volume.isBeingCopied() ? Optional.of(operation(volume).view()) : Optional.empty();
   }
 
   @Override
@@ -148,28 +146,28 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     PendingCopy copy = clone.status().copy();
     String from = Views.origin(clone);
     if (copy == null) {
-      return operation(clone, Operation.State.DONE, 1, "copied from " + from);
+      return operation(clone, OperationState.DONE, 1, "copied from " + from);
     }
     double progress = (double) copy.copiedBytes() / copy.sizeBytes();
     if (hasFailed) {
       return operation(
           clone,
-          Operation.State.FAILED,
+          OperationState.FAILED,
           progress,
           "%s was deleted before it was copied; delete volume '%s'".formatted(from, clone.name()));
     }
     String words = "%.0f %% of %s copied".formatted(Math.floor(100 * progress), from);
     return copy.trouble().isEmpty()
-        ? operation(clone, Operation.State.RUNNING, progress, words)
+        ? operation(clone, OperationState.RUNNING, progress, words)
         : operation(
             clone,
-            Operation.State.PAUSED,
+            OperationState.PAUSED,
             progress,
             words + "; it will be tried again: " + copy.trouble());
   }
 
   private static Operation operation(
-      Volume clone, Operation.State state, double progress, String detail) {
+      Volume clone, OperationState state, double progress, String detail) {
     return new Operation(
         operationOf(clone),
         clone.name().value(),

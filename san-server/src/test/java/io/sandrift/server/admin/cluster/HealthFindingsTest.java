@@ -3,10 +3,9 @@ package io.sandrift.server.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.volume.api.AnswerJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +17,22 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class HealthFindingsTest {
 
+  private static final String ENDED =
+      "this problem has ended, and its alert will clear shortly: trouble";
+
   @Test
   void aCriticalAlertIsAProblem() {
     JsonNode status = status(List.of(), Set.of(), AlertType.DISK_MISSING);
 
     assertThat(status.path("health").asText()).isEqualTo("degraded");
     assertThat(status.path("problems")).extracting(JsonNode::asText).containsExactly("trouble");
+  }
+
+  @Test
+  void aWarningThatOutlastsItsCauseSaysThatTheProblemHasEnded() {
+    JsonNode status = status(List.of(), Set.of(), AlertType.COPIES_MISSING);
+
+    assertThat(status.path("warnings")).extracting(JsonNode::asText).containsExactly(ENDED);
   }
 
   @Test
@@ -49,7 +58,7 @@ class HealthFindingsTest {
     JsonNode status = status(List.of(), Set.of(), type);
 
     assertThat(status.path("health").asText()).isEqualTo("degraded");
-    assertThat(status.path("problems").path(0).asText()).startsWith("over");
+    assertThat(status.path("problems").path(0).asText()).isEqualTo(ENDED);
   }
 
   @ParameterizedTest
@@ -58,8 +67,7 @@ class HealthFindingsTest {
     DeadDisks atA = new DeadDisks(Map.of("a", List.of("d1"), "b", List.of()));
     DeadDisks atB = new DeadDisks(Map.of("a", List.of(), "b", List.of("d1")));
 
-    assertThat(status(List.of(), Set.of(), atA, type).at("/problems/0").asText())
-        .startsWith("over");
+    assertThat(status(List.of(), Set.of(), atA, type).at("/problems/0").asText()).isEqualTo(ENDED);
     assertThat(status(List.of(), Set.of(), atB, type).at("/problems/0").asText())
         .isEqualTo("trouble");
   }
@@ -87,14 +95,14 @@ class HealthFindingsTest {
 
   private static JsonNode status(
       List<String> causes, Set<String> gone, DeadDisks disks, AlertType open) {
-    ObjectNode answer = Json.MAPPER.createObjectNode();
-    new HealthFindings(
+    HealthFindings findings =
+        new HealthFindings(
             causes,
             gone,
             disks,
             List.of(),
-            List.of(Alert.since(Instant.EPOCH, open, "b", "trouble")))
-        .addTo(answer, causes, false);
-    return answer;
+            List.of(Alert.since(Instant.EPOCH, open, "b", "trouble")));
+    return AnswerJson.write(findings.diagnosis(causes))
+        .put("health", findings.health(false).toString());
   }
 }
