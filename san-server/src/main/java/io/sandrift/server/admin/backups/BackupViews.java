@@ -51,7 +51,7 @@ final class BackupViews {
   BackupStatusView status(Instant now) {
     BackupHealth health = backups.health();
     return new BackupStatusView(
-        backups.targets().all().stream().map(target -> target(target, List.of())).toList(),
+        backups.targets().all().stream().map(target -> target(target, null)).toList(),
         backups.schedules().stream().map(this::schedule).toList(),
         health.coverages().stream().map(coverage -> health(coverage, now)).toList(),
         health.paused().stream().map(BackupViews::coverage).toList(),
@@ -68,7 +68,7 @@ final class BackupViews {
         .toList();
   }
 
-  static BackupTargetView target(BackupTarget target, List<String> warnings) {
+  static BackupTargetView target(BackupTarget target, @Nullable List<String> warnings) {
     ImmutableStore.Terms locks = target.locks();
     return new BackupTargetView(
         target.name(),

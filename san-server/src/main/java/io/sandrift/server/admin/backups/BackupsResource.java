@@ -277,7 +277,7 @@ public final class BackupsResource implements AdminResource {
         new BackupJobView(
             BackupOperations.operation(begun.job()),
             Objects.toString(begun.before(), null),
-            begun.warnings().isEmpty() ? null : begun.warnings(),
+            begun.warnings(),
             views.backup(exchange.path("target"), from)));
   }
 

@@ -99,12 +99,11 @@ final class SnapshotResponseViews {
 
   private SnapshotView.Publication publication(Snapshot snapshot, @Nullable Integer sessions) {
     if (!snapshot.point().isPublished()) {
-      return new SnapshotView.Publication(false, null, List.of(), null);
+      return new SnapshotView.Publication(false, List.of(), null, null);
     }
     return new SnapshotView.Publication(
         true,
-        snapshot.volume().targetName(snapshot.point().name()),
-        served.served(snapshot.name()).urls(),
+        served.served(snapshot.name()).urls(), snapshot.volume().targetName(snapshot.point().name()),
         sessions);
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A job that backs up, restores, verifies or collects.
  *
  * @param before the snapshot of the volume that a restore overwrites
- * @param warnings null in a list, and for a restore that has none
+ * @param warnings null in a list
  * @param from the backup that a restore has chosen
  */
 @AnswerOf({

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param immutableSeconds for how long new backups are locked at least; null if they aren't
  * @param asOf the time as of which the target is read; null for its present state
  * @param lastError why the last collection failed
- * @param warnings only in the answer to adding the target
+ * @param warnings null except in the answer to adding the target
  */
 @AnswerOf("PUT /v1/backup-targets/{target}")
 public record BackupTargetView(
@@ -24,4 +24,4 @@ public record BackupTargetView(
     @Nullable Long immutableSeconds,
     @Nullable Instant asOf,
     @Nullable String lastError,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
+    @Nullable List<String> warnings) {}

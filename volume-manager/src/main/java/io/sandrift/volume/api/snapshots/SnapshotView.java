@@ -76,5 +76,5 @@ public record SnapshotView(
    * @param sessions at all servers; null unless this one published snapshot was requested
    */
   public record Publication(
-      boolean published, @Nullable String target, List<String> urls, @Nullable Integer sessions) {}
+      boolean published, List<String> urls, @Nullable String target, @Nullable Integer sessions) {}
 }
