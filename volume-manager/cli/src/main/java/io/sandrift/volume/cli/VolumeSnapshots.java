@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.snapshots.ChangeList;
 import io.sandrift.volume.api.snapshots.SnapshotList;
 import io.sandrift.volume.api.snapshots.SnapshotView;
+import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Instant;
@@ -52,7 +53,11 @@ public final class VolumeSnapshots {
   }
 
   public boolean isDamaged(VolumeName volume) {
-    return server.get(ApiPaths.VOLUMES + "/" + volume).has("damaged");
+    return server
+        .get(ApiPaths.VOLUMES + "/" + volume, VolumeView.class)
+        .value()
+        .features()
+        .damaged();
   }
 
   /** Returns the snapshots of one volume. */

@@ -1,10 +1,12 @@
 package io.sandrift.deploy.csi.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.volume.api.snapshots.ChangeList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.AdminClient;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -31,7 +33,7 @@ final class BlockCalls {
   void changed(Csi.DeltaRequest request, Consumer<Csi.BlocksResponse> out) {
     send(
         request.getTargetSnapshotId(),
-        snapshots.find(request.getBaseSnapshotId()).path("name").asText(),
+        snapshots.find(request.getBaseSnapshotId()).name(),
         request.getStartingOffset(),
         request.getMaxResults(),
         out);
@@ -40,9 +42,9 @@ final class BlockCalls {
   /** Ranges that have become zeros count as changed, but not as allocated. */
   private void send(
       String snapshot, String base, long start, int maxResults, Consumer<Csi.BlocksResponse> out) {
-    JsonNode view = snapshots.find(snapshot);
+    SnapshotView view = snapshots.find(snapshot);
     String path = SnapshotCalls.pathOf(view);
-    long size = view.path("sizeBytes").asLong();
+    long size = view.sizeBytes();
     if (start < 0 || start > size) {
       throw CsiException.outOfRange(
           "the starting offset is outside the snapshot's " + size + " bytes");
@@ -52,17 +54,18 @@ final class BlockCalls {
     }
     int most = maxResults == 0 ? MAX_RANGES : Math.min(maxResults, MAX_RANGES);
     for (long offset = start; offset < size; ) {
-      JsonNode page =
-          cluster.get(path + "/changes?offset=" + offset + AdminClient.parameter("since", base));
+      ChangeList page =
+          cluster.get(
+              path + "/changes?offset=" + offset + AdminClient.parameter("since", base),
+              ChangeList.class);
       List<Csi.BlockRange> ranges =
-          page.path("ranges")
-              .valueStream()
-              .filter(range -> !base.isEmpty() || !range.path("zero").asBoolean())
+          page.ranges().stream()
+              .filter(range -> !base.isEmpty() || !range.zero())
               .map(
                   range ->
                       Csi.BlockRange.newBuilder()
-                          .setByteOffset(range.path("offset").asLong())
-                          .setSizeBytes(range.path("length").asLong())
+                          .setByteOffset(range.offset())
+                          .setSizeBytes(range.length())
                           .build())
               .toList();
       for (int from = 0; from < ranges.size(); from += most) {
@@ -73,7 +76,7 @@ final class BlockCalls {
                 .addAllBlockMetadata(ranges.subList(from, Math.min(ranges.size(), from + most)))
                 .build());
       }
-      offset = page.path("nextOffset").asLong(size);
+      offset = Objects.requireNonNullElse(page.nextOffset(), size);
     }
   }
 }

@@ -97,8 +97,8 @@ public final class ClusterApiClient {
     return ask(server -> server.get(path, type)).value();
   }
 
-  JsonNode list(String path, String field) {
-    return ask(server -> server.list(path, field)).path(field);
+  <T extends Record> T list(String path, String field, Class<T> type) {
+    return ask(server -> server.list(path, field, type)).value();
   }
 
   JsonNode post(String path, JsonNode body) {

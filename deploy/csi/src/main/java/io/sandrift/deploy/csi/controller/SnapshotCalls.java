@@ -1,12 +1,13 @@
 package io.sandrift.deploy.csi.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.AdminClient;
 import java.time.Instant;
 import java.util.List;
@@ -64,14 +65,14 @@ final class SnapshotCalls {
               request.getMaxEntries(),
               request.getStartingToken(),
               path -> {
-                JsonNode page = cluster.get(path);
-                for (JsonNode each : page.path("snapshots")) {
+                SnapshotList page = cluster.get(path, SnapshotList.class);
+                for (SnapshotView each : page.snapshots()) {
                   Csi.Snapshot found = snapshot(each);
                   if (volume.isEmpty() || volume.equals(found.getSourceVolumeId())) {
                     list.addEntries(entry(found));
                   }
                 }
-                return page.path("next").textValue();
+                return page.next();
               }));
     }
     return list.build();
@@ -140,10 +141,10 @@ final class SnapshotCalls {
    * Returns the API's view of a snapshot. Its name there differs from its id once another volume
    * has taken the name of its own, as after a restore from a backup.
    */
-  JsonNode find(String id) {
+  SnapshotView find(String id) {
     String path = ClusterApiClient.snapshot(id);
     String name = id.substring(id.indexOf(':') + 1);
-    return ClusterApiClient.ifFound(() -> cluster.get(path + "?sizes=false"))
+    return ClusterApiClient.ifFound(() -> cluster.get(path + "?sizes=false", SnapshotView.class))
         .or(
             () ->
                 Stream.of(NAME, GROUP)
@@ -155,24 +156,28 @@ final class SnapshotCalls {
 
   /** Whether a volume has snapshots, schedules took them all, and nobody has published one. */
   boolean areAllDisposable(String volume) {
-    JsonNode all = cluster.list(ALL + AdminClient.parameter("volume", volume), "snapshots");
+    List<SnapshotView> all = filtered("volume", volume);
     return !all.isEmpty()
-        && all.valueStream()
-            .allMatch(view -> view.has("schedule") && !view.path("published").asBoolean());
+        && all.stream()
+            .allMatch(view -> view.schedule() != null && !view.publication().published());
   }
 
-  static String pathOf(JsonNode view) {
-    return "/v1/snapshots/" + view.path("name").asText();
+  static String pathOf(SnapshotView view) {
+    return "/v1/snapshots/" + view.name();
   }
 
   private List<Csi.Snapshot> labelled(String label, String value) {
     return views(label, value).map(SnapshotCalls::snapshot).toList();
   }
 
-  private Stream<JsonNode> views(String label, String value) {
+  private Stream<SnapshotView> views(String label, String value) {
+    return filtered("label", label + "=" + value).stream();
+  }
+
+  private List<SnapshotView> filtered(String parameter, String value) {
     return cluster
-        .list(ALL + AdminClient.parameter("label", label + "=" + value), "snapshots")
-        .valueStream();
+        .list(ALL + AdminClient.parameter(parameter, value), "snapshots", SnapshotList.class)
+        .snapshots();
   }
 
   private Csi.Snapshot read(String id) {
@@ -184,11 +189,10 @@ final class SnapshotCalls {
   }
 
   /** Only the names that the driver gave are unique among all volumes that have had one name. */
-  private static String idOf(JsonNode view) {
-    String name = view.path("name").asText();
-    return view.path("labels").has(NAME) || view.path("labels").has(GROUP)
-        ? CsiNames.beforeDeletion(name)
-        : name;
+  private static String idOf(SnapshotView view) {
+    return view.labels().containsKey(NAME) || view.labels().containsKey(GROUP)
+        ? CsiNames.beforeDeletion(view.name())
+        : view.name();
   }
 
   private static Set<String> ids(List<Csi.Snapshot> snapshots) {
@@ -197,16 +201,16 @@ final class SnapshotCalls {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static Csi.Snapshot snapshot(JsonNode view) {
-    Instant taken = Instant.parse(view.path("taken").asText());
+  private static Csi.Snapshot snapshot(SnapshotView view) {
+    Instant taken = view.taken();
     return Csi.Snapshot.newBuilder()
         .setSnapshotId(idOf(view))
-        .setSourceVolumeId(CsiNames.beforeDeletion(view.path("volume").asText()))
-        .setSizeBytes(view.path("sizeBytes").asLong())
+        .setSourceVolumeId(CsiNames.beforeDeletion(view.volume()))
+        .setSizeBytes(view.sizeBytes())
         .setCreationTime(
             Csi.Timestamp.newBuilder().setSeconds(taken.getEpochSecond()).setNanos(taken.getNano()))
         .setReadyToUse(true)
-        .setGroupSnapshotId(view.path("labels").path(GROUP).asText())
+        .setGroupSnapshotId(view.labels().getOrDefault(GROUP, ""))
         .build();
   }
 

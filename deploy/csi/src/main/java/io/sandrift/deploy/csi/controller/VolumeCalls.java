@@ -10,6 +10,7 @@ import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.api.volumes.PropertiesView;
 import io.sandrift.volume.api.volumes.RelativesView;
 import io.sandrift.volume.api.volumes.VolumeDefaultsView;
@@ -73,9 +74,9 @@ final class VolumeCalls {
       }
       long least = isXfs ? VolumeSizing.MIN_XFS_BYTES : 0;
       if (source.hasSnapshot()) {
-        JsonNode origin = snapshots.find(from);
-        body.set("from", origin.path("name"));
-        least = origin.path("sizeBytes").asLong();
+        SnapshotView origin = snapshots.find(from);
+        body.put("from", origin.name());
+        least = origin.sizeBytes();
       } else if (request.hasVolumeContentSource()) {
         VolumeView origin = find(from);
         body.put("from", origin.name());

@@ -18,7 +18,9 @@ class SnapshotCallsTest {
   void aScheduledSnapshotGoesWithItsClaimUnlessItIsPublished(boolean isPublished)
       throws IOException {
     byte[] list =
-        "{\"snapshots\":[{\"schedule\":\"1d\",\"published\":%s}]}"
+        """
+        {"snapshots": [{"lineage": "a", "number": 1, "taken": "2026-12-01T00:00:00Z",
+          "sizeBytes": 512, "schedule": "1d", "published": %s}]}"""
             .formatted(isPublished)
             .getBytes(StandardCharsets.UTF_8);
     HttpServer api = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
