@@ -80,8 +80,8 @@ final class ClusterCapacityCommand implements Runnable {
         server.get("/v1/capacity?addBytes=" + more.bytes(), CapacityView.class);
     shared.print(answer, capacity -> withClasses(table(capacity), server));
     printLines(CapacityViews.writable(answer.value()));
-    Warnings.print(answer.json(), shared.format(), shared.out());
-    MissingServersWarning.print(answer.json(), shared.err());
+    Warnings.print(answer.value().warnings(), shared.format(), shared.out());
+    MissingServersWarning.print(answer.value().missing(), shared.err());
   }
 
   private void printLines(List<String> lines) {
