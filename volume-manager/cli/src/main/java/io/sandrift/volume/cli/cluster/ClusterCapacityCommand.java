@@ -81,7 +81,7 @@ final class ClusterCapacityCommand implements Runnable {
     shared.print(answer, capacity -> withClasses(table(capacity), server));
     printLines(CapacityViews.writable(answer.value()));
     Warnings.print(answer.value().warnings(), shared.format(), shared.out());
-    MissingServersWarning.print(answer.json(), shared.err());
+    MissingServersWarning.print(answer.value().missing(), shared.err());
   }
 
   private void printLines(List<String> lines) {
