@@ -16,7 +16,10 @@ import java.util.Map;
 public record ClusterSpace(Map<ServerId, Server> servers, long promisedBytes) {
   public static final ClusterSpace UNKNOWN = new ClusterSpace(Map.of(), 0);
 
-  /** Servers within this ratio count as equal. File systems of one size differ a little, and other files take some of them. */
+  /**
+   * Servers within this ratio count as equal. File systems of one size differ a little, and other
+   * files take some of them.
+   */
   private static final double EVEN = 1.1;
 
   /**
