@@ -125,7 +125,7 @@ public final class ScrubResource implements AdminResource {
     State state =
         progress.isRunning()
             ? State.RUNNING
-            : isComparing ? State.COMPARING : report.isRepairing() ? State.MENDING : State.IDLE;
+            : isComparing ? State.COMPARING : report.isRepairing() ? State.REPAIRING : State.IDLE;
     Instant lastEnded =
         progress.ended() == null ? null : progress.ended().truncatedTo(ChronoUnit.SECONDS);
     List<Damage> ranges =

@@ -31,12 +31,12 @@ public record ServerScrubView(
     RUNNING,
     /** It compares replicas. */
     COMPARING,
-    /** It repairs damaged blocks. */
-    MENDING;
+    /** It repairs damaged blocks. Answers have the released name {@code mending}. */
+    REPAIRING;
 
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT);
+      return this == REPAIRING ? "mending" : name().toLowerCase(Locale.ROOT);
     }
   }
 
