@@ -3,6 +3,7 @@ package io.sandrift.volume.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.api.AnswerJson;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -30,11 +31,19 @@ public record Answer<T extends Record>(T value, JsonNode json) {
    * prints.
    */
   public <E extends Record> List<Answer<E>> elements(String list, Class<E> type) {
-    return json.path(list).valueStream().map(element -> of(element, type)).toList();
+    return part(list).valueStream().map(element -> of(element, type)).toList();
   }
 
-  /** One field as it was received, for a command that prints only that. */
+  /**
+   * One field as it was received, for a command that prints only that.
+   *
+   * @throws IllegalArgumentException if the record has no such field
+   */
   public JsonNode part(String field) {
+    Class<?> type = value.getClass();
+    if (Arrays.stream(type.getRecordComponents()).noneMatch(c -> c.getName().equals(field))) {
+      throw new IllegalArgumentException(type.getSimpleName() + " has no field " + field);
+    }
     return json.path(field);
   }
 }
