@@ -103,7 +103,8 @@ final class SnapshotResponseViews {
     }
     return new SnapshotView.Publication(
         true,
-        served.served(snapshot.name()).urls(), snapshot.volume().targetName(snapshot.point().name()),
+        served.served(snapshot.name()).urls(),
+        snapshot.volume().targetName(snapshot.point().name()),
         sessions);
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.backups;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 import java.util.List;
