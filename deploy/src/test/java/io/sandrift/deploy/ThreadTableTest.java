@@ -18,7 +18,7 @@ class ThreadTableTest {
   /** A call that names a thread. A name that is completed at run time ends with a hyphen. */
   private static final Pattern NAMING =
       Pattern.compile(
-          "(?:new Worker|\\.(?:deferrableW|w)orker|Daemons\\.\\w+|ThreadFactory|new CounterSchedule|new Thread| daemon)"
+          "(?:new Worker|Worker\\.deferrable|Daemons\\.\\w+|ThreadFactory|new CounterSchedule|new Thread| daemon)"
               + "\\(\\s*(?:[\\w:]+,\\s*)?\"([a-z][\\w-]*)\"");
 
   @Test
