@@ -48,6 +48,11 @@ public enum Program {
   QEMU_DAEMON(debian("qemu-system-common"), "qemu-storage-daemon"),
   QEMU_IMG(debian("qemu-utils"), "qemu-img"),
   RSYNC(debian("rsync"), "rsync"),
+  /** With its OpenSSL driver. */
+  RSYSLOG(
+      debian("rsyslog rsyslog-openssl"),
+      "rsyslogd",
+      "ls /usr/lib*/rsyslog /usr/lib/*/rsyslog | grep lmnsd_ossl"),
   SEAWEEDFS(conda("seaweedfs"), "weed"),
   SHELLCHECK(debian("shellcheck"), "shellcheck"),
   TGT(debian("tgt"), "tgtd tgtadm"),

@@ -34,6 +34,7 @@ public enum ZnodeTree {
   USERS("users", Recovery.SAVES),
   CHANNELS("channels", Recovery.SAVES),
   SILENCES("silences", Recovery.SAVES),
+  AUDIT("audit", Recovery.SAVES),
   LIMITS("limits", Recovery.SAVES),
   BALANCE("balance", Recovery.SAVES),
   PASS_SALT("pass-salt", Recovery.SAVES),

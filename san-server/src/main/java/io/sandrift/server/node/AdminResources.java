@@ -26,6 +26,7 @@ import io.sandrift.server.admin.mirrors.MirrorsResource;
 import io.sandrift.server.admin.mirrors.PairsResource;
 import io.sandrift.server.admin.monitoring.AlertsResource;
 import io.sandrift.server.admin.monitoring.AuditResource;
+import io.sandrift.server.admin.monitoring.AuditStatusResource;
 import io.sandrift.server.admin.monitoring.CapacityResource;
 import io.sandrift.server.admin.monitoring.ChangeCounters;
 import io.sandrift.server.admin.monitoring.DashboardResource;
@@ -39,6 +40,7 @@ import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.admin.monitoring.TrendsResource;
 import io.sandrift.server.admin.notify.ChannelsResource;
 import io.sandrift.server.admin.notify.SilencesResource;
+import io.sandrift.server.admin.query.AuditStatusQuery;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.Readiness;
 import io.sandrift.server.admin.query.RedundancyQuery;
@@ -484,7 +486,13 @@ final class AdminResources {
     NodeLoad load = volumes.data().load();
     Qos qos = volumes.access().qos();
     return List.of(
-        new AuditResource(jobs.audit(), status, peerRequests, history.alerts()::goneSince),
+        new AuditResource(
+            jobs.audit(),
+            jobs.reporting().audit().copies(),
+            status,
+            peerRequests,
+            history.alerts()::goneSince,
+            clock),
         new TrendsResource(
             history.trends(), storage.self(), history::serversByUptime, peerRequests, clock),
         new CapacityResource(
@@ -525,9 +533,11 @@ final class AdminResources {
 
   private List<AdminResource> notifications() {
     NodeReporting reporting = jobs.reporting();
+    AuditStatusQuery auditStatus = new AuditStatusQuery(reporting.audit(), status, peerRequests);
     return List.of(
         new AlertsResource(history.alerts()),
-        new ChannelsResource(reporting.notifications(), link, storage.self(), clock),
+        new AuditStatusResource(auditStatus, reporting.audit().copySetting(), link),
+        new ChannelsResource(reporting.notifications(), auditStatus, link, storage.self(), clock),
         new SilencesResource(reporting.notifications().tables(), link, clock),
         new ServerReportResource(reporting.report(), status::members, peerRequests),
         new SupportResource(reporting.report(), status::members, peerRequests, link, clock));

@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.admin.http.connection.RequestLimits;
+import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.PemFiles;
@@ -82,9 +83,10 @@ final class AdminSetup {
    *
    * @throws SetupException if the directory can't be used
    */
-  static AuditLog audit(Path directory) throws SetupException {
+  static AuditLog audit(NodeSettings settings, Path directory) throws SetupException {
     try {
-      return new AuditLog(directory);
+      return new AuditLog(
+          directory, settings.get(ServerSettings.AUDIT_MAX_SIZE) / AuditTrail.FILES);
     } catch (IOException e) {
       throw new SetupException("the audit log in " + directory + " can't be opened: " + e, e);
     }

@@ -44,7 +44,7 @@ record JobsStage(
     NodeQueries queries =
         NodeQueries.open(settings, storage, cluster, volumes, balancing, scrub, clock, parts);
     Distribution distribution = balancing.distribution();
-    AuditLog audit = AdminSetup.audit(storage.directory().audit());
+    AuditLog audit = AdminSetup.audit(settings, storage.directory().audit());
     storage
         .catalog()
         .replacement()
@@ -79,7 +79,14 @@ record JobsStage(
         NodeMirroring.start(settings, storage, cluster, volumes, queries.admission(), parts);
     NodeReporting reporting =
         NodeReporting.open(
-            settings, storage, cluster, history.alerts(), backups.targets(), clock, parts);
+            settings,
+            storage,
+            cluster,
+            history.alerts(),
+            audit.trail(),
+            backups.targets(),
+            clock,
+            parts);
 
     NodeFindings findings =
         new NodeFindings(
@@ -92,6 +99,7 @@ record JobsStage(
                         NodeBackups.findings(backups.health()).stream(),
                         MirrorFindings.of(mirroring.views().summaries()).stream())
                     .toList(),
+            reporting.audit(),
             machine,
             balancing.data().balancer(),
             clock);

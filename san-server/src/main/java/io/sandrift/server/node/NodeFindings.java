@@ -13,6 +13,7 @@ import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.alert.HostFindings;
 import io.sandrift.server.monitoring.alert.LoadFindings;
 import io.sandrift.server.monitoring.alert.VolumeFindings;
+import io.sandrift.server.monitoring.audit.forward.AuditForwarding;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -48,6 +49,7 @@ final class NodeFindings {
   private final ChecksumFindings checksums = new ChecksumFindings();
   private final FaultFindings faults;
   private final Supplier<List<Finding>> ofBackupsAndMirrors;
+  private final AuditForwarding audit;
   private final EnsembleMaintenance machine;
   private final DataBalancer balancer;
   private List<Finding> lastOfServer = List.of();
@@ -58,6 +60,7 @@ final class NodeFindings {
       VolumeStage volumes,
       NodeQueries queries,
       Supplier<List<Finding>> ofBackupsAndMirrors,
+      AuditForwarding audit,
       EnsembleMaintenance machine,
       DataBalancer balancer,
       Clock clock) {
@@ -77,6 +80,7 @@ final class NodeFindings {
             queries.redundancies().rebuildAfter());
     this.faults = new FaultFindings(storage.self());
     this.ofBackupsAndMirrors = ofBackupsAndMirrors;
+    this.audit = audit;
     this.machine = machine;
     this.balancer = balancer;
   }
@@ -150,6 +154,7 @@ final class NodeFindings {
                 .toList()));
     List<Finding> ofDrives = new ArrayList<>(volumes.data().balance().findings(self));
     findings.addAll(balancer.findings());
+    findings.addAll(audit.findings());
     HostFindings.neverFlushing(
             volumes.access().targets().hostsWithoutFlush(HostFindings.WITHOUT_FLUSH))
         .ifPresent(findings::add);

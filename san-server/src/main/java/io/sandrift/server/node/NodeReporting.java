@@ -3,6 +3,9 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.backup.BackupTargets;
 import io.sandrift.server.monitoring.alert.Alerts;
+import io.sandrift.server.monitoring.audit.AuditTrail;
+import io.sandrift.server.monitoring.audit.forward.AuditCopySetting;
+import io.sandrift.server.monitoring.audit.forward.AuditForwarding;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.Notifications;
 import io.sandrift.server.monitoring.support.RecentLog;
@@ -29,15 +32,16 @@ import java.util.stream.Stream;
 
 /**
  * Creates and holds the components that report to people outside the cluster: alert notifications,
- * and this server's part of the support bundle.
+ * the forwarded audit log, and this server's part of the support bundle.
  */
-record NodeReporting(Notifications notifications, ServerReport report) {
+record NodeReporting(Notifications notifications, AuditForwarding audit, ServerReport report) {
 
   static NodeReporting open(
       NodeSettings settings,
       StorageStage storage,
       ClusterStage cluster,
       Alerts alerts,
+      AuditTrail trail,
       BackupTargets targets,
       Clock clock,
       CloseableStack parts)
@@ -63,6 +67,21 @@ record NodeReporting(Notifications notifications, ServerReport report) {
                 settings.get(ServerSettings.NOTIFY_GROUP_WAIT),
                 clock));
     notifications.start();
+    AuditCopySetting copySetting = parts.add(new AuditCopySetting(storage.zookeeper()));
+    copySetting.start();
+    AuditForwarding audit =
+        parts.add(
+            new AuditForwarding(
+                storage.self(),
+                storage.directory().audit(),
+                trail,
+                notifications.tables()::channels,
+                sender,
+                copySetting,
+                cluster.membership(),
+                cluster.peers().calls(),
+                clock));
+    audit.start();
     Supplier<List<String>> secrets =
         () ->
             Stream.concat(
@@ -72,7 +91,7 @@ record NodeReporting(Notifications notifications, ServerReport report) {
                     notifications.tables().channels().stream()
                         .flatMap(channel -> sender.secretOf(channel).stream()))
                 .toList();
-    return new NodeReporting(notifications, report(settings, storage.self(), secrets));
+    return new NodeReporting(notifications, audit, report(settings, storage.self(), secrets));
   }
 
   /**

@@ -67,7 +67,7 @@ final class RecoveryWait {
               AdminSetup.server(
                   settings,
                   AdminSetup.address(settings),
-                  AdminSetup.audit(storage.directory().audit()),
+                  AdminSetup.audit(settings, storage.directory().audit()),
                   storage.self().value(),
                   new SavedUsers(own.catalog()),
                   List.of(

@@ -666,6 +666,13 @@ public final class ServerSettings {
           Duration.ofSeconds(20),
           "How long a notification waits, so that alerts with one cause share a message.");
 
+  public static final Setting<Long> AUDIT_MAX_SIZE =
+      declare(
+          "audit.max-size",
+          SettingType.size(1L << 20, 1L << 30),
+          32L << 20,
+          "Space for this server's changes in the audit log. Its other entries get three quarters as much.");
+
   public static final Setting<String> LOG_FORMAT =
       declare(
           "log.format",

@@ -20,7 +20,8 @@ public final class AuditLog {
     this(directory, AuditTrail.DEFAULT_FILE_BYTES);
   }
 
-  AuditLog(Path directory, long maxFileBytes) throws IOException {
+  /** As above, with the size at which files are rotated. */
+  public AuditLog(Path directory, long maxFileBytes) throws IOException {
     this.trail = new AuditTrail(directory, maxFileBytes);
   }
 

@@ -1,8 +1,7 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.AuditLog;
@@ -16,16 +15,29 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
+import io.sandrift.server.monitoring.audit.forward.AuditCopies;
+import io.sandrift.server.monitoring.audit.forward.AuditCoverage;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.audit.AuditEntryView;
+import io.sandrift.volume.api.audit.AuditView;
+import java.io.IOException;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Serves {@code /v1/audit}: searches the cluster's audit log. Each server keeps its own log. The
- * queried server merges them, and names the servers whose logs are missing.
+ * Serves {@code /v1/audit}: searches the cluster's audit log. Each server keeps its own log, and
+ * perhaps copies of others. The queried server merges them, and names the servers whose logs are
+ * missing.
  */
 public final class AuditResource implements AdminResource {
 
@@ -33,24 +45,39 @@ public final class AuditResource implements AdminResource {
   private static final int DEFAULT_ENTRIES = 100;
   private static final int MAX_ENTRIES = 1000;
 
+  /**
+   * A question with this field is answered with a {@link Found}. Servers of 0.7 ask and answer with
+   * a plain list of entries, and would show a copied entry twice.
+   */
+  private static final String WITH_COPIES = "withCopies";
+
+  /** One server's entries, including those in its copies of other servers' logs. */
+  record Found(List<JsonNode> entries, List<AuditView.Copy> copies) {}
+
   private final AuditLog log;
+  private final AuditCopies copies;
   private final ServerStatus status;
   private final PeerQueries peers;
-  private final Function<Instant, List<String>> goneSince;
+  private final Function<Instant, SortedMap<String, Instant>> goneSince;
+  private final InstantSource clock;
 
   /**
-   * @param goneSince gives the servers that ran since a time, and don't now
+   * @param goneSince gives the servers that ran since a time and don't now, and when they left
    */
   public AuditResource(
       AuditLog log,
+      AuditCopies copies,
       ServerStatus status,
       PeerQueries peers,
-      Function<Instant, List<String>> goneSince) {
+      Function<Instant, SortedMap<String, Instant>> goneSince,
+      InstantSource clock) {
     this.goneSince = goneSince;
     this.log = Objects.requireNonNull(log);
+    this.copies = copies;
     this.status = Objects.requireNonNull(status);
     this.peers = Objects.requireNonNull(peers);
-    peers.serve(TOPIC, (from, question) -> own(AuditQuery.decode(question)));
+    this.clock = clock;
+    peers.serve(TOPIC, (from, question) -> own(question));
   }
 
   @Override
@@ -70,31 +97,58 @@ public final class AuditResource implements AdminResource {
             exchange.time("since").orElse(Instant.EPOCH),
             exchange.time("until").orElse(Instant.MAX),
             exchange.number("limit", 1, MAX_ENTRIES, DEFAULT_ENTRIES));
-    GatheredReplies gathered = GatheredReplies.ask(status, peers, TOPIC, query.encode());
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode shown = answer.putArray("entries");
-    query
-        .choose(gathered.elements().stream())
-        .forEach(entry -> shown.add(AuditJson.described(entry, titles::of)));
-    if (query.kinds().contains(AuditKind.CHANGE) || query.kinds().contains(AuditKind.LOGIN)) {
-      for (String server : goneSince.apply(query.since())) {
-        gathered
-            .missing()
-            .addObject()
-            .put("server", server)
-            .put(
-                "reason",
-                "server "
-                    + server
-                    + " isn't running, and keeps the changes and logins that went to it");
-      }
-    }
-    answer.set("missing", gathered.missing());
-    exchange.answer(answer);
+    GatheredReplies gathered =
+        GatheredReplies.ask(status, peers, TOPIC, query.encode().put(WITH_COPIES, true));
+    List<Found> found = gathered.views().stream().map(AuditResource::found).toList();
+    List<AuditEntryView> entries =
+        query.choose(found.stream().flatMap(each -> each.entries().stream())).stream()
+            .map(
+                entry ->
+                    GatheredReplies.read(
+                        AuditJson.described(entry, titles::of), AuditEntryView.class))
+            .toList();
+    AuditCoverage coverage =
+        AuditCoverage.of(
+            absent(query, gathered),
+            found.stream().flatMap(each -> each.copies().stream()).toList());
+    exchange.answer(new AuditView(entries, coverage.missing(), coverage.copies()));
   }
 
-  private ArrayNode own(AuditQuery query) {
-    return JsonNodeFactory.instance.arrayNode().addAll(log.newest(query));
+  private static Found found(JsonNode reply) {
+    return reply.isArray()
+        ? new Found(reply.valueStream().toList(), List.of())
+        : GatheredReplies.read(reply, Found.class);
+  }
+
+  private Map<MissingServer, Instant> absent(AuditQuery query, GatheredReplies gathered) {
+    Map<MissingServer, Instant> absent = new LinkedHashMap<>();
+    gathered.missingServers().forEach(server -> absent.put(server, clock.instant()));
+    if (query.kinds().contains(AuditKind.CHANGE) || query.kinds().contains(AuditKind.LOGIN)) {
+      goneSince
+          .apply(query.since())
+          .forEach(
+              (server, left) ->
+                  absent.put(
+                      new MissingServer(
+                          server,
+                          "server "
+                              + server
+                              + " isn't running, and keeps the changes and logins that went to it"),
+                      left));
+    }
+    return absent;
+  }
+
+  private JsonNode own(JsonNode question) throws IOException {
+    AuditQuery query = AuditQuery.decode(question);
+    List<JsonNode> own = log.newest(query);
+    if (!question.has(WITH_COPIES)) {
+      return JsonNodeFactory.instance.arrayNode().addAll(own);
+    }
+    // A copy is listed before it is searched, so that the entries are as complete as it says.
+    List<AuditView.Copy> kept = copies.list();
+    return AnswerJson.write(
+        new Found(query.choose(Stream.concat(own.stream(), copies.search(query).stream())), kept));
   }
 
   private static Set<AuditKind> kinds(Exchange exchange) {

@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.transport.Mail;
+import io.sandrift.server.monitoring.notify.transport.Syslog;
 import io.sandrift.server.monitoring.notify.transport.Webhook;
 import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.Words;
@@ -28,7 +29,9 @@ final class ChannelRequest {
           Channel.Kind.MAIL,
               List.of("label", "onlyCritical", "smtp", "tls", "user", "password", "from", "to"),
           Channel.Kind.WEBHOOK, List.of("label", "onlyCritical", "secretUrl", "format"),
-          Channel.Kind.HEARTBEAT, List.of("secretUrl", "everySeconds"));
+          Channel.Kind.HEARTBEAT, List.of("secretUrl", "everySeconds"),
+          Channel.Kind.SYSLOG, List.of("label", "address"),
+          Channel.Kind.AUDIT_WEBHOOK, List.of("label", "secretUrl"));
   private static final long MIN_SECONDS = 10;
   private static final long MAX_SECONDS = Duration.ofDays(1).toSeconds();
   private static final int MAX_PASSWORD_CHARACTERS = 1000;
@@ -48,7 +51,13 @@ final class ChannelRequest {
     for (var field : body.object().properties()) {
       if (!COMMON.contains(field.getKey())
           && !OWN.getOrDefault(kind, List.of()).contains(field.getKey())) {
-        throw new Problem(422, "a " + word(kind) + " channel has no '" + field.getKey() + "'");
+        throw new Problem(
+            422,
+            (kind == Channel.Kind.AUDIT_WEBHOOK ? "an " : "a ")
+                + word(kind)
+                + " channel has no '"
+                + field.getKey()
+                + "'");
       }
     }
     return Problem.checked(422, () -> channel(body, kind, sender, now));
@@ -60,12 +69,19 @@ final class ChannelRequest {
     String authority = body.text("authority", "");
     CertificateAuthorities.context(authority).getSocketFactory();
     Channel.Smtp smtp = kind == Channel.Kind.MAIL ? smtp(body) : null;
-    String secret = smtp != null ? body.text("password", "") : body.text("secretUrl").strip();
+    String secret =
+        switch (kind) {
+          case MAIL -> body.text("password", "");
+          case SYSLOG -> "";
+          case WEBHOOK, HEARTBEAT, AUDIT_WEBHOOK -> body.text("secretUrl").strip();
+        };
     return new Channel(
         name,
         now.truncatedTo(ChronoUnit.MILLIS),
         kind,
-        smtp != null ? String.join(", ", smtp.to()) : new Webhook(secret).origin(),
+        smtp != null
+            ? String.join(", ", smtp.to())
+            : kind == Channel.Kind.SYSLOG ? syslog(body, authority) : new Webhook(secret).origin(),
         sender.seal(name, secret),
         authority,
         body.text("label", "Sandrift"),
@@ -75,6 +91,14 @@ final class ChannelRequest {
             : defaultFormat(smtp == null ? secret : ""),
         kind == Channel.Kind.HEARTBEAT ? everySeconds(body) : 0,
         smtp);
+  }
+
+  private static String syslog(RequestBody body, String authority) {
+    Syslog receiver = new Syslog(body.text("address"));
+    if (!receiver.usesTls() && !authority.isEmpty()) {
+      throw new IllegalArgumentException("tcp:// has no TLS, and so no authority; use tls://");
+    }
+    return receiver.destination();
   }
 
   /** Slack's and Teams' URLs are known by their hosts. */
@@ -118,7 +142,7 @@ final class ChannelRequest {
     String text = body.text(field);
     List<E> all = List.of(type.getEnumConstants());
     return all.stream()
-        .filter(each -> each.name().equalsIgnoreCase(text))
+        .filter(each -> word(each).equalsIgnoreCase(text))
         .findAny()
         .orElseThrow(
             () ->
@@ -132,6 +156,6 @@ final class ChannelRequest {
 
   /** As the API writes a choice. */
   static String word(Enum<?> choice) {
-    return choice.name().toLowerCase(Locale.ROOT);
+    return choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.notify;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -9,31 +8,43 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.AuditStatusQuery;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.Notifications;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
-import io.sandrift.server.monitoring.notify.policy.Outbox;
-import java.time.Instant;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.audit.AuditStatusView;
+import io.sandrift.volume.api.notify.ChannelList;
+import io.sandrift.volume.api.notify.ChannelTestView;
+import io.sandrift.volume.api.notify.ChannelView;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Serves {@code /v1/notifications/channels}: manages and tests the mail, webhook and heartbeat
- * destinations for alert notifications. No response contains a secret URL or a password.
+ * destinations for alert notifications, and the receivers of the audit log. No response contains a
+ * secret URL or a password.
  */
 public final class ChannelsResource implements AdminResource {
   private static final String PATH = "/v1/notifications/channels";
 
   private final Notifications notifications;
+  private final AuditStatusQuery audit;
   private final ZooKeeperStatus zookeeper;
   private final ServerId self;
   private final InstantSource clock;
 
   public ChannelsResource(
-      Notifications notifications, ZooKeeperStatus zookeeper, ServerId self, InstantSource clock) {
+      Notifications notifications,
+      AuditStatusQuery audit,
+      ZooKeeperStatus zookeeper,
+      ServerId self,
+      InstantSource clock) {
     this.notifications = notifications;
+    this.audit = audit;
     this.zookeeper = zookeeper;
     this.self = self;
     this.clock = clock;
@@ -50,16 +61,25 @@ public final class ChannelsResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer
-        .putArray("channels")
-        .addAll(notifications.tables().channels().stream().map(this::view).toList());
-    exchange.answer(answer);
+    List<ChannelView> views = new ArrayList<>();
+    AuditStatusView status = null;
+    for (Channel channel : notifications.tables().channels()) {
+      if (channel.kind().isForAudit()) {
+        status = status == null ? audit.ofCluster() : status;
+        views.add(ChannelViews.of(channel, status));
+      } else {
+        views.add(ChannelViews.of(channel, notifications.outbox(channel)));
+      }
+    }
+    exchange.answer(new ChannelList(views));
   }
 
   private void add(Exchange exchange) {
     Channel channel = ChannelRequest.read(exchange, notifications.sender(), clock.instant());
     zookeeper.require();
+    if (channel.kind().isForAudit()) {
+      audit.requireUpgraded();
+    }
     if (notifications.tables().channels().size() >= ChannelSender.MAX_CHANNELS) {
       throw new Problem(
           409, "a cluster has at most " + ChannelSender.MAX_CHANNELS + " channels; remove one");
@@ -70,9 +90,11 @@ public final class ChannelsResource implements AdminResource {
           "channel-exists",
           "there is a channel '" + channel.name() + "' already; remove it, or choose another name");
     }
+    ChannelView view = ChannelViews.of(channel, notifications.outbox(channel));
     exchange.changed(
-        JsonNodeFactory.instance.objectNode(), view(channel).retain("name", "kind", "destination"));
-    exchange.created(PATH + "/" + channel.name(), view(channel));
+        JsonNodeFactory.instance.objectNode(),
+        AnswerJson.write(view).retain("name", "kind", "destination"));
+    exchange.created(PATH + "/" + channel.name(), view);
   }
 
   private void remove(Exchange exchange) {
@@ -99,11 +121,7 @@ public final class ChannelsResource implements AdminResource {
           "not-delivered",
           "server " + self + " did not reach channel " + channel.name() + ": " + error);
     }
-    exchange.answer(
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", channel.name())
-            .put("sentBy", self.value()));
+    exchange.answer(new ChannelTestView(channel.name(), self.value()));
   }
 
   private static Problem missing(Exchange exchange) {
@@ -112,38 +130,5 @@ public final class ChannelsResource implements AdminResource {
         "there is no channel '"
             + Exchange.shortened(exchange.path("channel"))
             + "'; 'sandrift notify list' shows them");
-  }
-
-  private ObjectNode view(Channel channel) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", channel.name())
-            .put("kind", ChannelRequest.word(channel.kind()))
-            .put("destination", channel.destination())
-            .put("created", channel.created().toString());
-    if (channel.kind() == Channel.Kind.HEARTBEAT) {
-      view.put("everySeconds", channel.everySeconds());
-    } else {
-      view.put("label", channel.label()).put("onlyCritical", channel.onlyCritical());
-    }
-    if (channel.kind() == Channel.Kind.WEBHOOK) {
-      view.put("format", ChannelRequest.word(channel.format()));
-    }
-    Channel.Smtp smtp = channel.smtp();
-    if (smtp != null) {
-      view.put("smtp", smtp.host() + ":" + smtp.port())
-          .put("tls", ChannelRequest.word(smtp.tls()))
-          .put("from", smtp.from());
-    }
-    Outbox outbox = notifications.outbox(channel);
-    Outbox.Attempt attempt = outbox.attempt();
-    if (attempt.deliveredMillis() > 0) {
-      view.put("lastDelivered", Instant.ofEpochMilli(attempt.deliveredMillis()).toString());
-    }
-    if (attempt.failures() > 0) {
-      view.put("error", "at " + attempt.server() + ": " + attempt.error());
-    }
-    return view.put("waiting", outbox.waiting().size());
   }
 }

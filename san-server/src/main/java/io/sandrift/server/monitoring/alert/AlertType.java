@@ -66,6 +66,9 @@ public enum AlertType {
   MIRROR_UNREACHABLE("MirrorUnreachable", "critical", Duration.ofSeconds(45)),
   MIRROR_SOURCE_LOST("MirrorSourceLost", "critical", Duration.ofSeconds(10)),
   MIRROR_SPLIT("MirrorSplit", "critical", Duration.ofSeconds(10)),
+  AUDIT_FORWARDING_FAILING("AuditForwardingFailing", "warning", Duration.ofMinutes(5)),
+  AUDIT_BACKLOG_HIGH("AuditBacklogHigh", "critical", Duration.ZERO),
+  AUDIT_COPY_FAILING("AuditCopyFailing", "warning", Duration.ofMinutes(5)),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ofSeconds(10));
 
   /**

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -169,19 +171,25 @@ public final class Alerts implements AutoCloseable {
   }
 
   /**
-   * Returns the servers that ran at some time since the given time, and don't run now. On any
-   * thread; doesn't block.
+   * Returns the servers that ran at some time since the given time, and don't run now, each with
+   * the time at which it left. On any thread; doesn't block.
    */
-  public List<String> goneSince(Instant since) {
-    return znode.known().servers().entrySet().stream()
-        .filter(
-            each ->
-                each.getValue().state() == AlertState.State.RUNNING
-                    || each.getValue().sinceMillis() >= since.toEpochMilli())
-        .map(Map.Entry::getKey)
-        .filter(server -> !isRunning(server))
-        .sorted()
-        .toList();
+  public SortedMap<String, Instant> goneSince(Instant since) {
+    SortedMap<String, Instant> gone = new TreeMap<>();
+    znode
+        .known()
+        .servers()
+        .forEach(
+            (server, presence) -> {
+              boolean isUnrecorded = presence.state() == AlertState.State.RUNNING;
+              if (!isRunning(server)
+                  && (isUnrecorded || presence.sinceMillis() >= since.toEpochMilli())) {
+                gone.put(
+                    server,
+                    isUnrecorded ? clock.instant() : Instant.ofEpochMilli(presence.sinceMillis()));
+              }
+            });
+    return gone;
   }
 
   private boolean isRunning(String server) {

@@ -73,6 +73,11 @@ public final class AuditJson {
     }
   }
 
+  /** Returns the entry's number in its series; 0 if it has none. */
+  static long sequence(JsonNode entry) {
+    return entry.path("sequence").asLong();
+  }
+
   /** Parses JSON; returns a missing node if the text is damaged or truncated. */
   public static JsonNode parse(String text) {
     try {
@@ -83,7 +88,7 @@ public final class AuditJson {
   }
 
   /** Adds a change's kind and summary, and its volumes if it was stored without them. */
-  static JsonNode completed(JsonNode entry) {
+  public static JsonNode completed(JsonNode entry) {
     if (entry.has("kind") || !entry.isObject()) {
       return entry;
     }

@@ -48,12 +48,13 @@ public record AuditQuery(
    * once.
    */
   public List<JsonNode> choose(Stream<JsonNode> entries) {
-    Set<String> ids = new HashSet<>();
+    Set<JsonNode> seen = new HashSet<>();
     List<JsonNode> chosen = new ArrayList<>();
     List<JsonNode> spareLogins = new ArrayList<>();
     int refusals = 0;
     for (JsonNode entry : entries.filter(this::matches).sorted(NEWEST_FIRST).toList()) {
-      if (entry.has("id") && !ids.add(entry.path("id").asText())) {
+      // Servers number an event differently, and a copy of any other entry equals its original.
+      if (!seen.add(entry.has("id") ? entry.path("id") : entry)) {
         continue;
       }
       boolean isLogin = AuditKind.of(entry) == AuditKind.LOGIN;
@@ -71,6 +72,11 @@ public record AuditQuery(
         .sorted(NEWEST_FIRST)
         .map(AuditJson::completed)
         .toList();
+  }
+
+  /** The series that may have matching entries. */
+  List<AuditSeries> series() {
+    return kinds.stream().flatMap(kind -> AuditSeries.of(kind).stream()).distinct().toList();
   }
 
   boolean matches(JsonNode entry) {

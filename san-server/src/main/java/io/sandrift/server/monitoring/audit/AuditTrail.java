@@ -6,12 +6,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * This server's audit log. Each source of entries has its own files, so that a flood from one
- * source can't push out the entries of the others. Only the server's user can read the files. Safe
- * for all threads.
+ * This server's audit log, which consists of the {@link AuditSeries}. Only the server's user can
+ * read the files. Safe for all threads.
  */
 public final class AuditTrail {
   public static final long DEFAULT_FILE_BYTES = 4 << 20;
@@ -19,29 +22,36 @@ public final class AuditTrail {
   /** The number of files for users' actions. */
   public static final int FILES = 8;
 
-  private static final int OTHER_FILES = 2;
-
-  private final AuditFiles users;
-  private final AuditFiles unauthenticated;
-  private final AuditFiles logins;
-  private final AuditFiles cluster;
+  private final long maxFileBytes;
+  private final Map<AuditSeries, AuditFiles> files = new EnumMap<>(AuditSeries.class);
   private final RefusedLoginAggregator refusedLogins = new RefusedLoginAggregator();
+  private final AtomicLong recorded = new AtomicLong();
 
   /**
    * @throws IOException if the directory isn't there and can't be made
    */
   public AuditTrail(Path directory, long maxFileBytes) throws IOException {
     AuditFiles.createDirectory(directory);
-    this.users = new AuditFiles(directory, "audit", FILES, maxFileBytes);
-    this.unauthenticated = new AuditFiles(directory, "strangers", OTHER_FILES, maxFileBytes);
-    this.logins = new AuditFiles(directory, "logins", OTHER_FILES, maxFileBytes);
-    this.cluster = new AuditFiles(directory, "cluster", OTHER_FILES, maxFileBytes);
+    this.maxFileBytes = maxFileBytes;
+    for (AuditSeries series : AuditSeries.values()) {
+      files.put(series, new AuditFiles(directory, series, maxFileBytes));
+    }
   }
 
-  /** Writes an entry. */
+  /** The size at which a file is rotated. */
+  public long maxFileBytes() {
+    return maxFileBytes;
+  }
+
+  /** Writes an entry, with the next number of its series. */
   public void record(JsonNode entry) {
-    (AuditJson.isUnauthenticated(entry) ? unauthenticated : filesOf(AuditKind.of(entry)))
-        .record(entry);
+    filesOf(AuditSeries.of(entry)).record(entry);
+    recorded.incrementAndGet();
+  }
+
+  /** Counts this process's entries, so that an idle reader need not open files. Doesn't block. */
+  public long recorded() {
+    return recorded.get();
   }
 
   /** Notes a refused login for the next {@link #flush}. Doesn't block. */
@@ -58,11 +68,8 @@ public final class AuditTrail {
   public List<JsonNode> newest(AuditQuery query) {
     List<JsonNode> found = new ArrayList<>();
     try {
-      for (AuditFiles files : query.kinds().stream().map(this::filesOf).distinct().toList()) {
-        found.addAll(files.search(query));
-      }
-      if (query.kinds().contains(AuditKind.CHANGE)) {
-        found.addAll(unauthenticated.search(query));
+      for (AuditSeries series : query.series()) {
+        found.addAll(filesOf(series).search(query));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("the audit log can't be read", e);
@@ -70,11 +77,20 @@ public final class AuditTrail {
     return query.choose(found.stream());
   }
 
-  private AuditFiles filesOf(AuditKind kind) {
-    return switch (kind) {
-      case CHANGE -> users;
-      case LOGIN -> logins;
-      case SERVER, ALERT -> cluster;
-    };
+  /** The next entries after a position; the oldest ones if the log no longer has that position. */
+  public AuditBatch after(AuditSeries series, AuditPosition position, int maxEntries)
+      throws IOException {
+    return filesOf(series).read(position, maxEntries);
+  }
+
+  /** Durably adds a batch of another server, of whose log this one is a copy. */
+  public void addCopies(AuditBatch batch) throws IOException {
+    if (!batch.entries().isEmpty()) {
+      filesOf(batch.series()).addCopies(batch.entries());
+    }
+  }
+
+  private AuditFiles filesOf(AuditSeries series) {
+    return Objects.requireNonNull(files.get(series));
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.notify;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.access.SecretCipher;
@@ -79,12 +80,8 @@ public final class ChannelSender implements AutoCloseable {
 
   private String deliver(Delivery delivery) {
     Channel channel = delivery.channel();
-    Optional<String> secret = secretOf(channel);
-    if (secret.isEmpty()) {
-      return "its secret was stored under another cluster secret; remove the channel, and add it again";
-    }
     try {
-      courier.deliver(delivery, secret.get());
+      courier.deliver(delivery, requireSecret(channel));
       if (delivery.message() != null) {
         LOG.info("Sent message {} to channel {}", delivery.message().id(), channel.name());
       }
@@ -93,6 +90,19 @@ public final class ChannelSender implements AutoCloseable {
       LOG.warn("Channel {} was not reached: {}", channel.name(), e.getMessage());
       return String.valueOf(e.getMessage());
     }
+  }
+
+  /** Sends audit entries on the caller's thread, and returns once the receiver has them. */
+  public void forward(Channel channel, List<JsonNode> entries) throws DeliveryException {
+    courier.forward(channel, entries, requireSecret(channel));
+  }
+
+  private String requireSecret(Channel channel) throws DeliveryException {
+    return secretOf(channel)
+        .orElseThrow(
+            () ->
+                new DeliveryException(
+                    "its secret was stored under another cluster secret; remove the channel, and add it again"));
   }
 
   @Override

@@ -170,7 +170,7 @@ public final class Notifications implements AutoCloseable {
 
     @Override
     public List<Channel> channels() {
-      return tables.channels();
+      return tables.channels().stream().filter(channel -> !channel.kind().isForAudit()).toList();
     }
 
     @Override

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  */
 public enum Feature {
   /** A server keeps a mirror's recovery points for the chosen time, and honours their holds. */
-  MIRROR_RETENTION(9);
+  MIRROR_RETENTION(9),
+
+  /** A server forwards its audit log to channels, and keeps a copy of another server's. */
+  AUDIT_FORWARDING(10);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A destination for notifications: mail recipients or a webhook that receive alerts, or a URL that
- * expects heartbeats.
+ * A destination for notifications: mail recipients or a webhook that receive alerts, a URL that
+ * expects heartbeats, or a receiver of the audit log.
  *
  * @param destination what may be shown: the recipients, or a URL's scheme and host
  * @param sealedSecret the URL, or the mail server's password, encrypted; empty if there is none
@@ -36,7 +36,14 @@ public record Channel(
   public enum Kind {
     MAIL,
     WEBHOOK,
-    HEARTBEAT
+    HEARTBEAT,
+    SYSLOG,
+    AUDIT_WEBHOOK;
+
+    /** Whether such a channel gets the audit log from every server, instead of notifications. */
+    public boolean isForAudit() {
+      return this == SYSLOG || this == AUDIT_WEBHOOK;
+    }
   }
 
   /** The body that a webhook expects. */

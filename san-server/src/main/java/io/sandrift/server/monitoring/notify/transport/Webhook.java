@@ -24,8 +24,8 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a notification or a heartbeat to an HTTP URL. Everything in the URL except the scheme, host
- * and port is treated as a secret.
+ * Sends a notification, a heartbeat or audit entries to an HTTP URL. Everything in the URL except
+ * the scheme, host and port is treated as a secret.
  */
 public final class Webhook {
   private static final int MAX_CHARACTERS = 2000;
@@ -66,7 +66,23 @@ public final class Webhook {
   /** Posts the message; a heartbeat is a GET. Follows no redirect. */
   void call(Channel channel, @Nullable Message message, ChannelTransport courier)
       throws DeliveryException {
-    Duration timeout = courier.timeout();
+    if (message == null) {
+      call(channel, "", null, courier.timeout());
+    } else {
+      call(
+          channel,
+          message.id(),
+          Json.bytes(WebhookBody.of(channel, message, courier)),
+          courier.timeout());
+    }
+  }
+
+  /**
+   * @param id the same for each repetition of a body
+   * @param body JSON to post; null for a GET
+   */
+  void call(Channel channel, String id, byte @Nullable [] body, Duration timeout)
+      throws DeliveryException {
     HttpURLConnection connection = null;
     try {
       String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
@@ -85,12 +101,12 @@ public final class Webhook {
         connection.setRequestProperty(
             "Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
       }
-      if (message != null) {
-        post(connection, message.id(), Json.bytes(WebhookBody.of(channel, message, courier)));
+      if (body != null) {
+        post(connection, id, body);
       }
-      requireAccepted(connection.getResponseCode(), message);
+      requireAccepted(connection.getResponseCode(), body != null);
     } catch (HttpRetryException e) {
-      requireAccepted(e.responseCode(), message);
+      requireAccepted(e.responseCode(), body != null);
     } catch (IOException e) {
       throw DeliveryException.ofConnection(origin(), e);
     } finally {
@@ -144,7 +160,7 @@ public final class Webhook {
   }
 
   /** The answer's body is not shown, because error pages repeat the path. */
-  private void requireAccepted(int status, @Nullable Message message) throws DeliveryException {
+  private void requireAccepted(int status, boolean hasBody) throws DeliveryException {
     if (status / 100 == 2) {
       return;
     }
@@ -155,7 +171,7 @@ public final class Webhook {
           case 401, 403, 404, 405, 410 -> "check that the URL is complete, and still valid";
           default -> "check that service";
         };
-    String refused = message != null && REFUSALS.contains(status) ? Delivery.REFUSED : "";
+    String refused = hasBody && REFUSALS.contains(status) ? Delivery.REFUSED : "";
     throw new DeliveryException(refused + origin() + " answered HTTP " + status + "; " + advice);
   }
 }

@@ -1,16 +1,18 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.audit.AuditEntryView;
+import io.sandrift.volume.api.audit.AuditView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.cli.TextTable;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,8 +23,9 @@ import picocli.CommandLine.Option;
     description = {
       "Show what happened, the newest first: changes and who made them, refused logins, lost servers, alerts.",
       "",
-      "Changes and logins are kept by the server that was asked, in audit/ in its data directory. Every server keeps the servers' and alerts' history."
+      "Changes and logins are kept by the server that was asked, in audit/ in its data directory. 'audit copy on' keeps a second copy, and 'notify add' forwards them. Every server keeps the servers' and alerts' history."
     },
+    subcommands = {AuditStatusCommand.class, AuditCopyCommand.class},
     footer = {
       "  sandrift audit",
       "  sandrift audit --user ann --since 2h",
@@ -69,7 +72,7 @@ public final class AuditCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode audit =
+    Answer<AuditView> audit =
         ask(
             "/v1/audit?limit="
                 + limit
@@ -77,56 +80,62 @@ public final class AuditCommand implements Runnable {
                 + AdminClient.parameter("action", action)
                 + AdminClient.parameter("volume", volume)
                 + period.parameters());
-    shared.print(audit, () -> table(audit, Terminal.console().isPresent()));
-    if (shared.isTable() && audit.path("entries").size() == limit) {
+    shared.print(audit, view -> table(view, Terminal.console().isPresent()));
+    if (shared.isTable() && audit.value().entries().size() == limit) {
       shared.err().println("There may be more; raise --limit, or go back with --until.");
     }
-    MissingServersWarning.print(audit, shared.err());
+    for (AuditView.Copy copy : audit.value().copies()) {
+      shared.note(
+          "The entries of server %s come from its copy at server %s, which was complete at %s."
+              .formatted(copy.server(), copy.keptBy(), PeriodOptions.shown(copy.completeAt())));
+    }
+    MissingServersWarning.print(audit.json(), shared.err());
   }
 
-  private JsonNode ask(String path) {
+  private Answer<AuditView> ask(String path) {
     AdminClient server = shared.connect();
     try {
       return server.get(
-          path + AdminClient.parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds)));
+          path + AdminClient.parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds)),
+          AuditView.class);
     } catch (CommandFailure e) {
       if (kinds.isEmpty() && String.valueOf(e.getMessage()).contains("unknown parameter 'kind'")) {
         // The server is older, and logs only changes.
-        return server.get(path);
+        return server.get(path, AuditView.class);
       }
       throw e;
     }
   }
 
   /** Only a terminal gets wrapped lines, so that grep finds whole entries. */
-  static TextTable table(JsonNode audit, boolean isTerminal) {
+  static TextTable table(AuditView audit, boolean isTerminal) {
     TextTable table =
         TextTable.headed("AT", "USER", "FROM", "SERVER", "OUTCOME", "TRACE", "WHAT")
             .onlyIfWide("FROM", "SERVER", "TRACE");
     if (isTerminal) {
       table.wrapLastColumn();
     }
-    for (JsonNode entry : audit.path("entries")) {
+    for (AuditEntryView entry : audit.entries()) {
       table.row(
-          PeriodOptions.shown(Instant.parse(entry.path("at").asText())),
-          cell(entry, "user"),
-          cell(entry, "from"),
-          cell(entry, "server"),
-          entry.has("id") ? "-" : cell(entry, "outcome"),
-          cell(entry, "trace"),
+          PeriodOptions.shown(entry.at()),
+          cell(entry.user()),
+          cell(entry.from()),
+          cell(entry.server()),
+          entry.id() != null ? "-" : cell(entry.outcome()),
+          cell(entry.trace()),
           what(entry));
     }
     return table;
   }
 
   /** Older servers send no description, and the oldest no summary either. */
-  private static String what(JsonNode entry) {
-    String request = entry.path("request").asText() + " " + entry.path("detail").asText();
-    return entry.path("description").asText(entry.path("summary").asText(request));
+  private static String what(AuditEntryView entry) {
+    return entry.description() != null
+        ? entry.description()
+        : Objects.requireNonNullElse(entry.summary(), entry.request() + " " + entry.detail());
   }
 
-  private static String cell(JsonNode entry, String field) {
-    String text = entry.path(field).asText();
+  private static String cell(String text) {
     return text.isEmpty() ? "-" : text;
   }
 }

@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.notify;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.notify.ChannelView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,24 +21,42 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The command {@code sandrift notify add}, which adds a notification channel for alerts: mail, a
- * webhook or a heartbeat.
+ * The command {@code sandrift notify add}, which adds a notification channel for alerts (mail, a
+ * webhook or a heartbeat), or a receiver of the audit log.
  */
 @Command(
     name = "add",
     description = {
-      "Add a channel: mail, a webhook or a heartbeat.",
+      "Add a channel: mail, a webhook, a heartbeat, or a receiver of the audit log.",
       "",
-      "It gets one message when alerts open, and one when they end. URLs and passwords are stored encrypted, and never shown again."
+      "Mail and webhooks get one message when alerts open, and one when they end. A receiver of the audit log gets every entry. URLs and passwords are stored encrypted, and never shown again."
     },
-    exitCodeList = "4:there is a channel of that name",
+    exitCodeList = "4:there is a channel of that name, or a server has not been upgraded",
     footer = {
       "  sandrift notify add ops --mail ops@example.com --from san@example.com \\",
       "      --smtp smtp.example.com:587 --user san --password-file smtp.password",
       "  sandrift notify add chat --webhook slack.url --format slack",
-      "  sandrift notify add alive --heartbeat https://monitor.example.com/ping/4f2a --every 1m"
+      "  sandrift notify add alive --heartbeat https://monitor.example.com/ping/4f2a --every 1m",
+      "  sandrift notify add siem --syslog tls://logs.example.com:6514 --ca-file logs-ca.pem"
     })
 final class NotifyAddCommand implements Runnable {
+
+  /** The kinds of channel, each with the options that not all kinds have. */
+  private static final Map<String, List<String>> OPTIONS =
+      Map.of(
+          "mail",
+              List.of(
+                  "--smtp",
+                  "--from",
+                  "--tls",
+                  "--user",
+                  "--password-file",
+                  "--label",
+                  "--only-critical"),
+          "webhook", List.of("--format", "--label", "--only-critical"),
+          "heartbeat", List.of("--every"),
+          "syslog", List.of("--label"),
+          "audit-webhook", List.of("--label"));
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the channel.")
   private String name = "";
@@ -102,6 +121,19 @@ final class NotifyAddCommand implements Runnable {
       description = "The heartbeat's interval (default 1m).")
   private @Nullable String every;
 
+  @Option(
+      names = "--syslog",
+      paramLabel = "ADDRESS",
+      description =
+          "Send the audit log to tls://HOST[:PORT] (port 6514), or unencrypted to tcp://HOST[:PORT] (514).")
+  private @Nullable String syslog;
+
+  @Option(
+      names = "--audit-webhook",
+      paramLabel = "URL|FILE",
+      description = "Post the audit log to this URL, or to the one in this file.")
+  private @Nullable String auditWebhook;
+
   @Option(names = "--only-critical", description = "Leave out warnings.")
   private boolean onlyCritical;
 
@@ -128,39 +160,25 @@ final class NotifyAddCommand implements Runnable {
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }
-    JsonNode channel = shared.connect().post(NotifyCommand.CHANNELS, body);
-    shared.print(channel, () -> NotifyListCommand.table(List.of(channel)));
+    shared.print(
+        shared.connect().post(NotifyCommand.CHANNELS, body, ChannelView.class),
+        channel -> NotifyListCommand.table(List.of(channel)));
     if (shared.isTable()) {
       shared.err().println("Try it with 'sandrift notify test " + name + "'.");
     }
   }
 
   private String kind() {
-    if (Stream.of(!recipients.isEmpty(), webhook != null, heartbeat != null)
-            .filter(given -> given)
-            .count()
-        != 1) {
-      throw shared.misuse("give one of --mail, --webhook and --heartbeat");
+    Predicate<String> isGiven = shared.command().commandLine().getParseResult()::hasMatchedOption;
+    List<String> kinds =
+        OPTIONS.keySet().stream().filter(each -> isGiven.test("--" + each)).toList();
+    if (kinds.size() != 1) {
+      throw shared.misuse(
+          "give one of --mail, --webhook, --heartbeat, --syslog and --audit-webhook");
     }
-    String kind = webhook != null ? "webhook" : heartbeat != null ? "heartbeat" : "mail";
-    List<String> foreign =
-        switch (kind) {
-          case "mail" -> List.of("--format", "--every");
-          case "webhook" ->
-              List.of("--smtp", "--from", "--tls", "--user", "--password-file", "--every");
-          default ->
-              List.of(
-                  "--smtp",
-                  "--from",
-                  "--tls",
-                  "--user",
-                  "--password-file",
-                  "--format",
-                  "--label",
-                  "--only-critical");
-        };
-    for (String option : foreign) {
-      if (shared.command().commandLine().getParseResult().hasMatchedOption(option)) {
+    String kind = kinds.get(0);
+    for (String option : OPTIONS.values().stream().flatMap(List::stream).sorted().toList()) {
+      if (isGiven.test(option) && !OPTIONS.getOrDefault(kind, List.of()).contains(option)) {
         throw shared.misuse(option + " doesn't go with --" + kind);
       }
     }
@@ -171,7 +189,7 @@ final class NotifyAddCommand implements Runnable {
   }
 
   private ObjectNode body(String kind) throws IOException {
-    String url = webhook != null ? webhook : heartbeat;
+    String url = webhook != null ? webhook : heartbeat != null ? heartbeat : auditWebhook;
     ObjectNode body =
         JsonNodeFactory.instance
             .objectNode()
@@ -180,6 +198,7 @@ final class NotifyAddCommand implements Runnable {
             .put(
                 "secretUrl",
                 url == null || url.contains("://") ? url : SecretFile.token(Path.of(url)))
+            .put("address", syslog)
             .put("format", format)
             .put("everySeconds", every == null ? null : NotifyCommand.seconds("--every", every))
             .put("smtp", smtp)

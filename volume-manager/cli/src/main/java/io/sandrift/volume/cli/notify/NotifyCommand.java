@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
  */
 @Command(
     name = "notify",
-    description = "Send alerts by mail or webhook, send heartbeats, and silence alerts.",
+    description = "Send alerts, heartbeats and the audit log to other systems, and silence alerts.",
     subcommands = {
       NotifyAddCommand.class,
       NotifyListCommand.class,

@@ -1,12 +1,14 @@
 package io.sandrift.volume.cli.notify;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.notify.ChannelList;
+import io.sandrift.volume.api.notify.ChannelView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,28 +27,35 @@ final class NotifyListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = shared.connect().get(NotifyCommand.CHANNELS);
-    shared.print(answer, () -> table(answer.path("channels")));
+    shared.print(
+        shared.connect().get(NotifyCommand.CHANNELS, ChannelList.class),
+        list -> table(list.channels()));
   }
 
-  static TextTable table(Iterable<JsonNode> channels) {
+  static TextTable table(List<ChannelView> channels) {
     TextTable table =
         TextTable.headed("NAME", "KIND", "TO", "GETS", "LAST DELIVERY", "WAITING", "ERROR");
-    for (JsonNode channel : channels) {
+    for (ChannelView channel : channels) {
       table.row(
-          channel.path("name").asText(),
-          channel.path("kind").asText()
-              + (channel.has("format") ? " (" + channel.path("format").asText() + ")" : ""),
-          channel.path("destination").asText(),
-          channel.has("everySeconds")
-              ? "every " + Words.rounded(Duration.ofSeconds(channel.path("everySeconds").asLong()))
-              : channel.path("onlyCritical").asBoolean() ? "critical alerts" : "all alerts",
-          channel.has("lastDelivered")
-              ? PeriodOptions.shown(Instant.parse(channel.path("lastDelivered").asText()))
-              : "-",
-          channel.path("waiting").asText(),
-          channel.path("error").asText("-"));
+          channel.name(),
+          channel.kind() + (channel.format() != null ? " (" + channel.format() + ")" : ""),
+          channel.destination(),
+          gets(channel),
+          channel.lastDelivered() != null ? PeriodOptions.shown(channel.lastDelivered()) : "-",
+          Long.toString(channel.waiting()),
+          Objects.requireNonNullElse(channel.error(), "-"));
     }
     return table;
+  }
+
+  private static String gets(ChannelView channel) {
+    if (channel.kind().is(ChannelView.Kind.SYSLOG)
+        || channel.kind().is(ChannelView.Kind.AUDIT_WEBHOOK)) {
+      return "the audit log";
+    }
+    if (channel.everySeconds() != null) {
+      return "every " + Words.rounded(Duration.ofSeconds(channel.everySeconds()));
+    }
+    return Boolean.TRUE.equals(channel.onlyCritical()) ? "critical alerts" : "all alerts";
   }
 }

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.notify;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.notify.ChannelList;
+import io.sandrift.volume.api.notify.ChannelTestView;
+import io.sandrift.volume.api.notify.ChannelView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
@@ -12,6 +13,8 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -31,6 +34,11 @@ import picocli.CommandLine.Parameters;
     footer = {"  sandrift notify test", "  sandrift notify test ops"})
 final class NotifyTestCommand implements Runnable {
 
+  /** What the command prints of one channel: either who sent the test, or why that failed. */
+  record Result(String name, @Nullable String sentBy, @Nullable String error) {}
+
+  record Results(List<Result> tests) {}
+
   @Parameters(paramLabel = "NAME", arity = "0..*", description = "The channels (default: all).")
   private List<String> names = new ArrayList<>();
 
@@ -40,16 +48,18 @@ final class NotifyTestCommand implements Runnable {
   public void run() {
     AdminClient server = shared.connect();
     List<String> channels =
-        names.isEmpty() ? server.get(NotifyCommand.CHANNELS).findValuesAsText("name") : names;
+        names.isEmpty()
+            ? server.get(NotifyCommand.CHANNELS, ChannelList.class).value().channels().stream()
+                .map(ChannelView::name)
+                .toList()
+            : names;
     if (channels.isEmpty()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "there is no channel; add one with 'sandrift notify add'");
     }
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode tests = answer.putArray("tests");
-    channels.forEach(name -> tests.add(test(server, name)));
-    shared.print(answer, () -> table(tests));
-    int failed = tests.findValues("error").size();
+    List<Result> tests = channels.stream().map(name -> test(server, name)).toList();
+    shared.print(AnswerJson.write(new Results(tests)), () -> table(tests));
+    long failed = tests.stream().filter(test -> test.error() != null).count();
     if (failed > 0) {
       throw new CommandFailure(
           ExitCode.FAILURE,
@@ -57,25 +67,28 @@ final class NotifyTestCommand implements Runnable {
     }
   }
 
-  private static JsonNode test(AdminClient server, String name) {
+  private static Result test(AdminClient server, String name) {
     try {
-      return server.post(
-          NotifyCommand.path(NotifyCommand.CHANNELS, name) + "/test",
-          JsonNodeFactory.instance.objectNode());
+      ChannelTestView sent =
+          server
+              .post(
+                  NotifyCommand.path(NotifyCommand.CHANNELS, name) + "/test",
+                  JsonNodeFactory.instance.objectNode(),
+                  ChannelTestView.class)
+              .value();
+      return new Result(sent.name(), sent.sentBy(), null);
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.FAILURE) {
         throw e;
       }
-      return JsonNodeFactory.instance.objectNode().put("name", name).put("error", e.getMessage());
+      return new Result(name, null, String.valueOf(e.getMessage()));
     }
   }
 
-  private static TextTable table(JsonNode tests) {
+  private static TextTable table(List<Result> tests) {
     TextTable table = TextTable.headed("NAME", "RESULT");
-    for (JsonNode test : tests) {
-      table.row(
-          test.path("name").asText(),
-          test.path("error").asText("sent by " + test.path("sentBy").asText()));
+    for (Result test : tests) {
+      table.row(test.name(), Objects.requireNonNullElse(test.error(), "sent by " + test.sentBy()));
     }
     return table;
   }

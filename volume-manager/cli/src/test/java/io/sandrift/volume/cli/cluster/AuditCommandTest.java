@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.audit.AuditView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TextTable;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,7 +26,7 @@ class AuditCommandTest {
         .put("user", "ann")
         .put("from", "192.0.2.77")
         .put("description", WHAT);
-    return AuditCommand.table(audit, true);
+    return AuditCommand.table(Answer.of(audit, AuditView.class).value(), true);
   }
 
   private static String printed(TextTable table) {

@@ -1,0 +1,141 @@
+package io.sandrift.acceptance.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.acceptance.FaultyDisk;
+import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.acceptance.Sandrift;
+import io.sandrift.load.Ports;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.audit.AuditJson;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The second copy of the audit log, while servers are lost, replaced, or not yet upgraded. */
+@Tag("long")
+@Tag("security")
+@Timeout(400)
+class AuditCopyIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  @TempDir Path directory;
+
+  @Test
+  void theLogIsCompleteWhileAServerIsAwayAndAfterItIsReplaced() throws Exception {
+    try (RunningCluster cluster =
+        RunningCluster.start(3, directory, "--zookeeper-session-timeout", "6s")) {
+      RunningCluster.Server lost = cluster.server(2);
+      createUser(lost, "before");
+      cluster.sandrift("audit", "copy", "on");
+      createUser(lost, "after");
+      awaitCopy(cluster, lost, cluster.server(3));
+      assertThat(users(cluster)).containsExactly("after", "before");
+
+      lost.kill();
+
+      cluster.awaitOutput("audit --kind server", "server %s .*lost".formatted(lost.id()), TIMEOUT);
+      assertThat(users(cluster)).containsExactly("after", "before");
+      assertThat(cluster.sandrift("audit"))
+          .contains(
+              "server %s come from its copy at server %s"
+                  .formatted(lost.id(), cluster.server(3).id()))
+          .doesNotContain("incomplete");
+      awaitCopy(cluster, cluster.server(1), cluster.server(3));
+
+      Path data = cluster.dataOf(lost);
+      lost.setVariable(
+          "SANDRIFT_STORE_REPLACES",
+          Json.MAPPER.readTree(data.resolve("server.json").toFile()).path("dataId").asText());
+      FaultyDisk.delete(data);
+      lost.restart();
+      createUser(lost, "replaced");
+      awaitCopy(cluster, lost, cluster.server(3));
+      assertThat(users(cluster)).containsExactly("replaced", "after", "before");
+      lost.kill();
+      assertThat(users(cluster)).containsExactly("replaced", "after", "before");
+    }
+  }
+
+  private static void createUser(RunningCluster.Server server, String name) {
+    Sandrift.runHere(server.admin(), 0, "user create " + name + " --role viewer");
+  }
+
+  private static void awaitCopy(
+      RunningCluster cluster, RunningCluster.Server of, RunningCluster.Server at) {
+    cluster.awaitOutput("audit status", "%s +copy at %s +ok".formatted(of.id(), at.id()), TIMEOUT);
+  }
+
+  private static List<String> users(RunningCluster cluster) throws Exception {
+    return Json.MAPPER
+        .readTree(cluster.get(cluster.server(1), "/v1/audit?action=/v1/users"))
+        .findValuesAsText("body")
+        .stream()
+        .map(body -> AuditJson.parse(body).path("name").asText())
+        .toList();
+  }
+
+  @Test
+  void nothingIsCopiedUnlessItIsTurnedOn() throws Exception {
+    try (RunningCluster cluster = RunningCluster.start(2, directory)) {
+      createUser(cluster.server(2), "ann");
+
+      cluster.server(2).stop();
+
+      cluster.awaitOutput(
+          "audit", "incomplete: server " + cluster.server(2).id() + " isn't running", TIMEOUT);
+      assertThat(cluster.dataOf(cluster.server(1)).resolve("audit/copies")).doesNotExist();
+    }
+  }
+
+  @Test
+  void aClusterWithAnOlderServerRefusesCopiesAndChannels() throws Exception {
+    try (RunningCluster cluster = RunningCluster.start(1, directory);
+        CuratorFramework zookeeper =
+            CuratorFrameworkFactory.newClient(
+                cluster.zookeeper().getConnectString(), new RetryOneTime(100))) {
+      zookeeper.start();
+      String unused = Ports.nextAddress();
+      try (Membership older = new Membership(zookeeper)) {
+        older.register(
+            new Member(
+                new ServerId("old"),
+                UUID.randomUUID(),
+                List.of(unused),
+                unused,
+                unused,
+                1,
+                Set.of(),
+                "0.7.0",
+                Instant.now(),
+                Set.of("peer-8")));
+        cluster.awaitOutput("audit status", "incomplete: server old", TIMEOUT);
+
+        for (String command :
+            List.of(
+                "audit copy on",
+                "notify add siem --syslog " + unused,
+                "notify add siem --audit-webhook http://" + unused)) {
+          assertThat(Sandrift.runHere(cluster.liveAdmin(), 4, command))
+              .contains("upgrade old first");
+        }
+      }
+
+      await().atMost(TIMEOUT).untilAsserted(() -> cluster.sandrift("audit", "copy", "on"));
+    }
+  }
+}

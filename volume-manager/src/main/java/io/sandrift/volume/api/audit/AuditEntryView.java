@@ -1,0 +1,52 @@
+package io.sandrift.volume.api.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One entry of the audit log.
+ *
+ * @param server the server that was asked, or that the entry is about
+ * @param from the address that the request came from
+ * @param detail why it was refused; empty if it wasn't
+ * @param description null from older servers, and the oldest have no {@code summary} either
+ * @param count how many logins the entry stands for
+ * @param id of an event that every server keeps
+ * @param sequence its number in its series, at the server that recorded it
+ */
+public record AuditEntryView(
+    Instant at,
+    String server,
+    String user,
+    String role,
+    String from,
+    String trace,
+    String action,
+    String target,
+    String outcome,
+    int status,
+    String request,
+    String body,
+    String detail,
+    @Nullable String kind,
+    @Nullable String description,
+    @Nullable String summary,
+    @Nullable List<String> volumes,
+    @Nullable List<Change> changes,
+    @Nullable String initiator,
+    @Nullable Long count,
+    @Nullable String severity,
+    @Nullable String id,
+    @Nullable String series,
+    @Nullable Long sequence) {
+
+  /**
+   * A value that a request has changed.
+   *
+   * @param from null if it was added
+   * @param to null if it was removed
+   */
+  public record Change(String field, @Nullable JsonNode from, @Nullable JsonNode to) {}
+}
