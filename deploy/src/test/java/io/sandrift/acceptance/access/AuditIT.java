@@ -57,7 +57,7 @@ class AuditIT {
           isOff label locality network password paths policy preferred prefix reason region remove
           secret secretAccessKey secretUrl server service serviceClass silence smtp source target to
           url user verifyEvery olderThan
-          mirrors:name pairs:name addresses mirror pair point replaces suffix through token"""
+          mirrors:name pairs:name address addresses mirror pair point replaces suffix through token"""
               .split("\\s+"));
 
   @TempDir static Path directory;

@@ -8,6 +8,7 @@ import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.WebhookReceiver;
+import io.sandrift.load.Ports;
 import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import java.nio.file.Files;
@@ -242,6 +243,22 @@ class DashboardAdminIT {
       dashboard.act("remove-channel");
       dashboard.awaitText("#page", "Nobody is told");
     }
+  }
+
+  @Test
+  void theAuditLogIsForwardedAndCopied() throws Exception {
+    dashboard.open("/alerts");
+
+    dashboard.act(
+        "add-channel", "name=siem", "kind=syslog", "address=tcp://" + Ports.nextAddress());
+    dashboard.act("start-audit-copy");
+
+    dashboard.awaitText("#page", "channel siem");
+    dashboard.awaitText("#page", "siem failed at server-1: syslog receiver");
+    dashboard.awaitText("#page", "Stop copying");
+    dashboard.act("stop-audit-copy");
+    dashboard.act("remove-channel");
+    dashboard.awaitText("#page", "exists only on that server");
   }
 
   @Test

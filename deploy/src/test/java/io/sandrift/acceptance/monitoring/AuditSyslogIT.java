@@ -51,11 +51,12 @@ class AuditSyslogIT {
       for (int outage = 0; outage < 3; outage++) {
         change(victim);
         awaitAll(rsyslog);
+        cluster.awaitOutput("audit status", victim.id() + " +channel secure +ok", TIMEOUT);
         rsyslog.stop();
         change(cluster.server(2));
         change(victim);
         cluster.awaitOutput(
-            "audit status", victim.id() + " +channel secure +failing .*can't be reached", TIMEOUT);
+            "audit status", victim.id() + " +channel secure +failing .*syslog receiver", TIMEOUT);
         if (outage == 1) {
           victim.kill();
           victim.restart();

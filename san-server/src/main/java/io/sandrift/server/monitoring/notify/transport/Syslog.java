@@ -5,6 +5,7 @@ import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,8 @@ public final class Syslog {
 
   /** How long to watch for a receiver that closes on its own, besides two round trips. */
   private static final Duration EARLY_CLOSE_WAIT = Duration.ofMillis(250);
+
+  private static final String ADVICE = "; check its log, the port, and whether it expects TLS";
 
   private final boolean usesTls;
   private final String host;
@@ -78,9 +81,7 @@ public final class Syslog {
       socket.getOutputStream().write(frames);
       socket.getOutputStream().flush();
       if (!staysSilent(socket, EARLY_CLOSE_WAIT.plus(roundTrip.multipliedBy(2)))) {
-        throw new DeliveryException(
-            place
-                + " closed the connection early, or answered; check its log, the port, and whether it expects TLS");
+        throw new DeliveryException(place + " closed the connection early, or answered" + ADVICE);
       }
       socket.shutdownOutput();
       socket.setSoTimeout((int) timeout.toMillis());
@@ -88,6 +89,10 @@ public final class Syslog {
         throw new DeliveryException(place + " answered, which syslog never does; check the port");
       }
     } catch (IOException e) {
+      if (e instanceof SocketException && plain.isConnected() && !timedOut.isDone()) {
+        throw new DeliveryException(
+            place + " broke the connection (" + e.getMessage() + ")" + ADVICE);
+      }
       throw DeliveryException.ofConnection(
           place, timedOut.isDone() ? new SocketTimeoutException() : e);
     } finally {

@@ -241,6 +241,7 @@ class ChannelForwardingTest {
 
   @Test
   void anEntryThatTheDiskRefusesIsAFailureUntilItIsSent() throws IOException {
+    start(AuditTrail.DEFAULT_FILE_BYTES);
     Path obstacle = Files.createDirectory(directory.resolve("audit.jsonl"));
     record(trail, 1, 1);
     sender.run();

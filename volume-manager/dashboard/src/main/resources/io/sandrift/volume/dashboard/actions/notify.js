@@ -1,4 +1,4 @@
-// Channels and silences.
+// Channels, silences, and the second copy of the audit log.
 import { get, send } from "../data/api.js";
 import { serverIds } from "../data/cluster.js";
 import { time } from "../ui/format.js";
@@ -8,7 +8,15 @@ import { checkField, choiceField, textField } from "./fields.js";
 export const CHANNELS = "/v1/notifications/channels";
 export const SILENCES = "/v1/notifications/silences";
 
-const KINDS = { mail: "Mail", webhook: "Webhook", heartbeat: "Heartbeat" };
+export const AUDIT_KINDS = ["syslog", "audit-webhook"];
+
+const KINDS = {
+  mail: "Mail",
+  webhook: "Webhook",
+  heartbeat: "Heartbeat",
+  syslog: "Audit log to syslog",
+  "audit-webhook": "Audit log to a webhook",
+};
 const FORMATS = { "": "By its URL, or plain JSON", json: "Plain JSON", slack: "Slack", mattermost: "Mattermost", teams: "Teams" };
 const TLS = { "": "By the port", starttls: "STARTTLS", implicit: "Implicit TLS", none: "None" };
 const INTERVALS = { 30: "30 seconds", 60: "1 minute", 300: "5 minutes", 3600: "1 hour" };
@@ -17,6 +25,8 @@ const NOTES = {
   mail: "One mail is sent when alerts open, and one when they end.",
   webhook: "One message is posted when alerts open, and one when they end.",
   heartbeat: "The service at the URL should raise an alarm when the requests stop.",
+  syslog: "Each server sends all its audit entries. For a private certificate authority, use the command with --ca-file.",
+  "audit-webhook": "Each server posts all its audit entries.",
 };
 
 const only = (...kinds) => ({ when: ({ kind }) => kinds.includes(kind) });
@@ -31,17 +41,18 @@ const channelFields = () => [
   choiceField("tls", "Encryption", TLS, only("mail")),
   textField("user", "User", { isOptional: true, ...only("mail") }),
   textField("password", "Password", { type: "password", isOptional: true, ...only("mail") }),
-  textField("secretUrl", "URL", { hint: "Only its host is shown again.", ...only("webhook", "heartbeat") }),
+  textField("secretUrl", "URL", { hint: "Only its host is shown again.", ...only("webhook", "heartbeat", "audit-webhook") }),
+  textField("address", "Receiver", { hint: "For example tls://logs.example.com:6514. tcp:// isn't encrypted.", ...only("syslog") }),
   choiceField("format", "Format", FORMATS, only("webhook")),
   choiceField("every", "Every", INTERVALS, { value: 60, ...only("heartbeat") }),
-  textField("label", "This cluster's name", { isOptional: true, placeholder: "Sandrift", ...only("mail", "webhook") }),
+  textField("label", "This cluster's name", { isOptional: true, placeholder: "Sandrift", ...only("mail", "webhook", ...AUDIT_KINDS) }),
   checkField("onlyCritical", "Only critical alerts", only("mail", "webhook")),
 ];
 
 function channelPlan({ to, every, ...values }) {
-  const { name, kind, from, smtp, tls, user, password, secretUrl, format, label, onlyCritical } = values;
+  const { name, kind, from, smtp, tls, user, password, secretUrl, address, format, label, onlyCritical } = values;
   const recipients = to?.split(/[\s,]+/).filter(Boolean);
-  const flags = { [kind]: recipients?.join(",") ?? "-", from, smtp, tls, user, "password-file": password && "-", format };
+  const flags = { [kind]: recipients?.join(",") ?? address ?? "-", from, smtp, tls, user, "password-file": password && "-", format };
   return {
     notes: [NOTES[kind], (secretUrl || password) && `The command reads the ${password ? "password" : "URL"} from standard input.`],
     command: ["notify", "add", name, flags, { every: every && `${every}s`, label, "only-critical": onlyCritical }],
@@ -91,6 +102,28 @@ export const removeChannel = {
     }),
   }),
 };
+
+/** @param {boolean} enabled */
+const auditCopy = (enabled) => ({
+  id: enabled ? "start-audit-copy" : "stop-audit-copy",
+  label: enabled ? "Keep a second copy" : "Stop copying",
+  role: "admin",
+  open: () => ({
+    title: enabled ? "Keep a second copy of the audit log" : "Stop copying the audit log",
+    plan: () => ({
+      notes: [enabled && "Each server copies its audit log to another server."],
+      warnings: [!enabled && "New entries will be missing while their server is away, and lost with its disk."],
+      command: ["audit", "copy", enabled ? "on" : "off"],
+      async run() {
+        await send("PUT", "/v1/audit/copy", { enabled });
+        return { text: `The second copy is ${enabled ? "on" : "off"}.` };
+      },
+    }),
+  }),
+});
+
+export const startAuditCopy = auditCopy(true);
+export const stopAuditCopy = auditCopy(false);
 
 /** The subject is an open alert, or none. */
 export const silence = {

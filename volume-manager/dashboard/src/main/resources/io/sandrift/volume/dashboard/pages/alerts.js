@@ -1,6 +1,17 @@
-// The open alerts, who is told of them, and what is silenced.
+// The open alerts, who is told of them, what is silenced, and where the audit log goes.
 import { actionButton } from "../actions/dialog.js";
-import { addChannel, CHANNELS, endSilence, removeChannel, silence, SILENCES, testChannel } from "../actions/notify.js";
+import {
+  addChannel,
+  AUDIT_KINDS,
+  CHANNELS,
+  endSilence,
+  removeChannel,
+  silence,
+  SILENCES,
+  startAuditCopy,
+  stopAuditCopy,
+  testChannel,
+} from "../actions/notify.js";
 import { supportBundle } from "../actions/support.js";
 import { readAlerts } from "../data/cluster.js";
 import { hasRole } from "../data/connection.js";
@@ -29,7 +40,8 @@ function alertsPanel() {
   );
 }
 
-function gets({ everySeconds, onlyCritical }) {
+function gets({ kind, everySeconds, onlyCritical }) {
+  if (AUDIT_KINDS.includes(kind)) return "the audit log";
   if (everySeconds) return `a heartbeat every ${duration(everySeconds)}`;
   return onlyCritical ? "critical alerts" : "all alerts";
 }
@@ -61,6 +73,34 @@ function channelsPanel() {
   );
 }
 
+const AUDIT_TONES = { ok: "good", sending: "info", failing: "bad" };
+
+const AUDIT_COLUMNS = [
+  column("Server", ({ server, to }) => [server, box("narrow", small(to))], { kind: "name" }),
+  column("To", ({ to }) => to, { kind: "wide" }),
+  column("State", ({ state, lost }) => row(badge(state, AUDIT_TONES[state]), lost > 0 && badge(`${lost} lost`, "bad"))),
+  column("Waiting", ({ waiting }) => String(waiting)),
+  column("Last delivery", ({ lastDelivered }) => (lastDelivered ? ago(lastDelivered) : "–"), { kind: "wide" }),
+];
+
+function auditPanel() {
+  const status = read("/v1/audit/status", ["alerts"], { seconds: 5 });
+  const rows = status?.servers.flatMap(({ server, copy, channels }) => [
+    ...(copy ? [{ ...copy, server, to: copy.name ? `copy at ${copy.name}` : "copy", isCopy: true }] : []),
+    ...channels.map((channel) => ({ ...channel, server, to: `channel ${channel.name}` })),
+  ]);
+  return panel(
+    "Where the audit log goes",
+    status && actionButton(status.copyEnabled ? stopAuditCopy : startAuditCopy),
+    table(AUDIT_COLUMNS, rows, {
+      key: ({ server, to }) => `${server} ${to}`,
+      none: soft("Each server's audit log exists only on that server."),
+    }),
+    rows?.map(({ server, isCopy, error }) => isCopy && error && notice("bad", `The copy of ${server} fails: ${error}`)),
+    status?.missing.map(({ reason }) => notice("warn", reason)),
+  );
+}
+
 const silenced = ({ alert, server, volume }) =>
   [alert || "Any alert", server && `at ${server}`, volume && `of ${volume}`].filter(Boolean).join(" ");
 
@@ -81,4 +121,5 @@ export const alertsPage = () => [
     actionButton(silence),
     table(SILENCE_COLUMNS, read(SILENCES)?.silences, { key: ({ id }) => id, none: soft("Nothing is silenced.") }),
   ),
+  auditPanel(),
 ];
