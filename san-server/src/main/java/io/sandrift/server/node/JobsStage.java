@@ -99,9 +99,12 @@ record JobsStage(
                         NodeBackups.findings(backups.health()).stream(),
                         MirrorFindings.of(mirroring.views().summaries()).stream())
                     .toList(),
-            reporting.audit(),
             machine,
-            balancing.data().balancer(),
+            () ->
+                Stream.concat(
+                        balancing.data().balancer().findings().stream(),
+                        reporting.audit().findings().stream())
+                    .toList(),
             clock);
     AlertReporter rounds =
         parts.add(

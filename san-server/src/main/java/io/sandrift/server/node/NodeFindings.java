@@ -4,7 +4,6 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.TokenFindings;
 import io.sandrift.server.admin.query.ZoneQuery;
-import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.disks.DiskFindings;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.ChecksumFindings;
@@ -13,7 +12,6 @@ import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.alert.HostFindings;
 import io.sandrift.server.monitoring.alert.LoadFindings;
 import io.sandrift.server.monitoring.alert.VolumeFindings;
-import io.sandrift.server.monitoring.audit.forward.AuditForwarding;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -49,9 +47,8 @@ final class NodeFindings {
   private final ChecksumFindings checksums = new ChecksumFindings();
   private final FaultFindings faults;
   private final Supplier<List<Finding>> ofBackupsAndMirrors;
-  private final AuditForwarding audit;
   private final EnsembleMaintenance machine;
-  private final DataBalancer balancer;
+  private final Supplier<List<Finding>> ofBalancerAndAudit;
   private List<Finding> lastOfServer = List.of();
 
   NodeFindings(
@@ -60,9 +57,8 @@ final class NodeFindings {
       VolumeStage volumes,
       NodeQueries queries,
       Supplier<List<Finding>> ofBackupsAndMirrors,
-      AuditForwarding audit,
       EnsembleMaintenance machine,
-      DataBalancer balancer,
+      Supplier<List<Finding>> ofBalancerAndAudit,
       Clock clock) {
     this.clock = clock;
     this.startedAt = clock.instant();
@@ -80,9 +76,8 @@ final class NodeFindings {
             queries.redundancies().rebuildAfter());
     this.faults = new FaultFindings(storage.self());
     this.ofBackupsAndMirrors = ofBackupsAndMirrors;
-    this.audit = audit;
     this.machine = machine;
-    this.balancer = balancer;
+    this.ofBalancerAndAudit = ofBalancerAndAudit;
   }
 
   /** Makes the next run check the volumes again. May be called on any thread. */
@@ -153,8 +148,7 @@ final class NodeFindings {
                 .map(words -> new Finding(AlertType.LINK_FAULTY, words))
                 .toList()));
     List<Finding> ofDrives = new ArrayList<>(volumes.data().balance().findings(self));
-    findings.addAll(balancer.findings());
-    findings.addAll(audit.findings());
+    findings.addAll(ofBalancerAndAudit.get());
     HostFindings.neverFlushing(
             volumes.access().targets().hostsWithoutFlush(HostFindings.WITHOUT_FLUSH))
         .ifPresent(findings::add);

@@ -73,7 +73,6 @@ record NodeReporting(Notifications notifications, AuditForwarding audit, ServerR
         parts.add(
             new AuditForwarding(
                 storage.self(),
-                storage.directory().audit(),
                 trail,
                 notifications.tables()::channels,
                 sender,

@@ -41,6 +41,7 @@ public final class SupportResource implements AdminResource {
           "/v1/cluster",
           "/v1/alerts",
           "/v1/audit?kind=all&limit=1000",
+          "/v1/audit/status",
           "/v1/volumes?limit=1000",
           "/v1/sessions?limit=1000",
           "/v1/capacity",

@@ -65,7 +65,7 @@ final class ChannelViews {
         channel.created(),
         isHeartbeat ? channel.everySeconds() : null,
         isHeartbeat ? null : channel.label(),
-        isHeartbeat || kind.isForAudit() ? null : channel.onlyCritical(),
+        (isHeartbeat || kind.isForAudit()) ? null : channel.onlyCritical(),
         kind == Channel.Kind.WEBHOOK ? ChannelRequest.word(channel.format()) : null,
         smtp == null ? null : smtp.host() + ":" + smtp.port(),
         smtp == null ? null : ChannelRequest.word(smtp.tls()),

@@ -22,6 +22,7 @@ public final class AuditTrail {
   /** The number of files for users' actions. */
   public static final int FILES = 8;
 
+  private final Path directory;
   private final long maxFileBytes;
   private final Map<AuditSeries, AuditFiles> files = new EnumMap<>(AuditSeries.class);
   private final RefusedLoginAggregator refusedLogins = new RefusedLoginAggregator();
@@ -32,10 +33,15 @@ public final class AuditTrail {
    */
   public AuditTrail(Path directory, long maxFileBytes) throws IOException {
     AuditFiles.createDirectory(directory);
+    this.directory = directory;
     this.maxFileBytes = maxFileBytes;
     for (AuditSeries series : AuditSeries.values()) {
       files.put(series, new AuditFiles(directory, series, maxFileBytes));
     }
+  }
+
+  public Path directory() {
+    return directory;
   }
 
   /** The size at which a file is rotated. */

@@ -71,7 +71,6 @@ public final class AuditForwarding implements AutoCloseable {
   }
 
   private final ServerId self;
-  private final Path directory;
   private final AuditTrail trail;
   private final Supplier<List<Channel>> channels;
   private final ChannelSender transport;
@@ -89,12 +88,10 @@ public final class AuditForwarding implements AutoCloseable {
   private volatile Optional<Running> copier = Optional.empty();
 
   /**
-   * @param directory the audit log's
    * @param channels gives the notification channels of all kinds
    */
   public AuditForwarding(
       ServerId self,
-      Path directory,
       AuditTrail trail,
       Supplier<List<Channel>> channels,
       ChannelSender transport,
@@ -103,7 +100,6 @@ public final class AuditForwarding implements AutoCloseable {
       PeerCalls calls,
       InstantSource clock) {
     this.self = self;
-    this.directory = directory;
     this.trail = trail;
     this.channels = channels;
     this.transport = transport;
@@ -111,7 +107,7 @@ public final class AuditForwarding implements AutoCloseable {
     this.membership = membership;
     this.calls = calls;
     this.clock = clock;
-    this.copies = new AuditCopies(self, directory.resolve("copies"));
+    this.copies = new AuditCopies(self, trail.directory().resolve("copies"));
   }
 
   public void start() {
@@ -195,7 +191,7 @@ public final class AuditForwarding implements AutoCloseable {
   }
 
   private Path positionsOf(String channelId) {
-    return directory.resolve("sent").resolve(channelId + ".json");
+    return trail.directory().resolve("sent").resolve(channelId + ".json");
   }
 
   private void deletePositions(String channelId) {
