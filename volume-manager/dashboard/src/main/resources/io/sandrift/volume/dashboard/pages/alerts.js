@@ -69,6 +69,7 @@ function channelsPanel() {
       key: (channel) => channel.name,
       none: empty("Nobody is told of alerts. An admin can add mail, a webhook or a heartbeat."),
     }),
+    channels?.length > 0 && channels.every(({ kind }) => AUDIT_KINDS.includes(kind)) && soft("Nobody is told of alerts."),
     channels?.map(({ name, error }) => error && notice("bad", `${name} failed ${error}`)),
   );
 }
