@@ -60,7 +60,7 @@ finish_by() { # NAME DEADLINE
 
 install_programs() {
   local package missing=() as_root=() packages=(
-    openssl fdisk cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt \
+    openssl fdisk cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt
     rsyslog rsyslog-openssl
     libperl-critic-perl libjson-perl libwww-perl python3-cryptography python3-zstandard chromium chromium-driver
     prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 nftables e2fsprogs jq rsync

@@ -68,6 +68,8 @@ class AuditCopyIT {
       assertThat(users(cluster)).containsExactly("replaced", "after", "before");
       lost.kill();
       assertThat(users(cluster)).containsExactly("replaced", "after", "before");
+      assertThat(cluster.get(cluster.server(1), "/v1/audit?kind=server"))
+          .contains("server replaced");
     }
   }
 

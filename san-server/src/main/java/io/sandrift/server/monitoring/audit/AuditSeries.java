@@ -15,7 +15,7 @@ public enum AuditSeries {
   UNAUTHENTICATED("strangers", 2),
   /** Refused logins. */
   LOGINS("logins", 2),
-  /** Alerts, and servers that joined or left. Every server records these. */
+  /** Alerts, and servers that joined or left. Every server records most of these. */
   EVENTS("cluster", 2);
 
   final String fileName;

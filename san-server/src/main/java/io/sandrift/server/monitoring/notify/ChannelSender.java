@@ -12,7 +12,9 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -32,9 +34,19 @@ public final class ChannelSender implements AutoCloseable {
 
   private final ChannelTransport courier;
   private final SecretCipher cipher;
+  private final Duration deliveryTimeout;
   private final Worker threads = new Worker("notify-send", MAX_CHANNELS);
 
+  /** The ids of the channels that have a delivery of audit entries in flight. */
+  private final Set<String> forwarding = ConcurrentHashMap.newKeySet();
+
   public ChannelSender(ServerId self, Supplier<String> dashboard, byte[] clusterSecret) {
+    this(self, dashboard, clusterSecret, DELIVERY_TIMEOUT);
+  }
+
+  ChannelSender(
+      ServerId self, Supplier<String> dashboard, byte[] clusterSecret, Duration deliveryTimeout) {
+    this.deliveryTimeout = deliveryTimeout;
     this.courier = new ChannelTransport(self, dashboard, STEP_TIMEOUT);
     this.cipher = new SecretCipher(clusterSecret);
   }
@@ -67,13 +79,8 @@ public final class ChannelSender implements AutoCloseable {
                 delivery ->
                     threads
                         .submit(() -> deliver(delivery))
-                        .orTimeout(DELIVERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                        // An unforeseen exception's text may quote the URL.
-                        .exceptionally(
-                            failure ->
-                                "the delivery did not finish ("
-                                    + failure.getClass().getSimpleName()
-                                    + ")"))
+                        .orTimeout(deliveryTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(ChannelSender::unfinished))
             .toList();
     return outcomes.stream().map(CompletableFuture::join).toList();
   }
@@ -92,9 +99,42 @@ public final class ChannelSender implements AutoCloseable {
     }
   }
 
-  /** Sends audit entries on the caller's thread, and returns once the receiver has them. */
+  /**
+   * Sends audit entries, and returns once the receiver has them. An HTTP request has no timeout
+   * while it is written, so a delivery that takes too long is abandoned. The channel's next ones
+   * then fail until it has ended, so that it blocks only one thread.
+   */
   public void forward(Channel channel, List<JsonNode> entries) throws DeliveryException {
-    courier.forward(channel, entries, requireSecret(channel));
+    String secret = requireSecret(channel);
+    String timedOut = channel.destination() + " doesn't answer in time; check that service";
+    if (!forwarding.add(channel.id())) {
+      throw new DeliveryException(timedOut);
+    }
+    String error =
+        threads
+            .submit(() -> forward(channel, entries, secret))
+            .completeOnTimeout(timedOut, deliveryTimeout.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(ChannelSender::unfinished)
+            .join();
+    if (!error.isEmpty()) {
+      throw new DeliveryException(error);
+    }
+  }
+
+  private String forward(Channel channel, List<JsonNode> entries, String secret) {
+    try {
+      courier.forward(channel, entries, secret);
+      return "";
+    } catch (DeliveryException e) {
+      return String.valueOf(e.getMessage());
+    } finally {
+      forwarding.remove(channel.id());
+    }
+  }
+
+  /** An unforeseen exception's text may quote the URL. */
+  private static String unfinished(Throwable failure) {
+    return "the delivery did not finish (" + failure.getClass().getSimpleName() + ")";
   }
 
   private String requireSecret(Channel channel) throws DeliveryException {

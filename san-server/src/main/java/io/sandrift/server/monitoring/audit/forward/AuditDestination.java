@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** A place to which an {@link AuditSender} sends the audit log, and its positions in that log. */
 interface AuditDestination {
 
-  /** The series that it gets. */
-  List<AuditSeries> series();
-
   /** The last entry that it has confirmed. */
   AuditPosition position(AuditSeries series);
 

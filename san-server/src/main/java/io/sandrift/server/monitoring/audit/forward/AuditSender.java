@@ -71,7 +71,7 @@ final class AuditSender {
     List<AuditBatch> batches = new ArrayList<>();
     try {
       Instant readAt = clock.instant();
-      for (AuditSeries series : destination.series()) {
+      for (AuditSeries series : AuditSeries.values()) {
         batches.add(trail.after(series, destination.position(series), maxEntries));
       }
       destination.send(batches, readAt);

@@ -63,11 +63,6 @@ final class ChannelDestination implements AuditDestination {
   }
 
   @Override
-  public List<AuditSeries> series() {
-    return List.of(AuditSeries.values());
-  }
-
-  @Override
   public AuditPosition position(AuditSeries series) {
     return sent.positions().getOrDefault(series, AuditPosition.START);
   }

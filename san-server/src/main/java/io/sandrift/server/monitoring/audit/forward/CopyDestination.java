@@ -61,12 +61,6 @@ final class CopyDestination implements AuditDestination {
                 .thenComparing(Member::id));
   }
 
-  /** Every server records the events itself. */
-  @Override
-  public List<AuditSeries> series() {
-    return List.of(AuditSeries.CHANGES, AuditSeries.UNAUTHENTICATED, AuditSeries.LOGINS);
-  }
-
   @Override
   public AuditPosition position(AuditSeries series) {
     return kept.position(series);

@@ -90,6 +90,17 @@ class AuditCopyTest {
   }
 
   @Test
+  void anEventThatOnlyThisServerRecordsIsCopied() throws IOException {
+    trail.record(AuditJson.event(AuditKind.SERVER, NOON, "a", "server replaced", "a", "lost db"));
+
+    drain(sender);
+
+    assertThat(copiesAt("b").search(ALL))
+        .extracting(entry -> entry.path("summary").asText())
+        .containsExactly("lost db");
+  }
+
+  @Test
   void aRestartContinuesWhereTheCopyEnds() throws IOException {
     record(trail, 1, 3);
     drain(sender);
