@@ -125,7 +125,7 @@ class AuditCopyIT {
                 "0.7.0",
                 Instant.now(),
                 Set.of("peer-8")));
-        cluster.awaitOutput("audit status", "incomplete: server old", TIMEOUT);
+        cluster.awaitOutput("audit status", "incomplete: server old is too old", TIMEOUT);
 
         for (String command :
             List.of(

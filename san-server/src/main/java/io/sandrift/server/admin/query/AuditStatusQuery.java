@@ -5,6 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.monitoring.audit.forward.AuditForwarding;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.audit.AuditStatusView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
@@ -33,7 +34,15 @@ public final class AuditStatusQuery {
     return new AuditStatusView(
         forwarding.copySetting().isEnabled(),
         replies.views(AuditStatusView.Server.class),
-        replies.missingServers());
+        replies.missingServers().stream().map(this::explained).toList());
+  }
+
+  private MissingServer explained(MissingServer missing) {
+    String server = missing.server();
+    return forwarding.olderServers().contains(new ServerId(server))
+        ? new MissingServer(
+            server, "server " + server + " is too old to forward or copy its audit log; upgrade it")
+        : missing;
   }
 
   /**

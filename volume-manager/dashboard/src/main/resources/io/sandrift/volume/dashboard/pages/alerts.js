@@ -98,7 +98,7 @@ function auditPanel() {
       none: soft("Each server's audit log exists only on that server."),
     }),
     rows?.map(({ server, isCopy, error }) => isCopy && error && notice("bad", `The copy of ${server} fails: ${error}`)),
-    status?.missing.map(({ reason }) => notice("warn", reason)),
+    rows?.length > 0 && status.missing.map(({ reason }) => notice("warn", reason)),
   );
 }
 
