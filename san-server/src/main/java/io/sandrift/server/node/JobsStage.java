@@ -44,7 +44,7 @@ record JobsStage(
     NodeQueries queries =
         NodeQueries.open(settings, storage, cluster, volumes, balancing, scrub, clock, parts);
     Distribution distribution = balancing.distribution();
-    AuditLog audit = AdminSetup.audit(storage.directory().audit());
+    AuditLog audit = AdminSetup.audit(settings, storage.directory().audit());
     storage
         .catalog()
         .replacement()
@@ -79,7 +79,14 @@ record JobsStage(
         NodeMirroring.start(settings, storage, cluster, volumes, queries.admission(), parts);
     NodeReporting reporting =
         NodeReporting.open(
-            settings, storage, cluster, history.alerts(), backups.targets(), clock, parts);
+            settings,
+            storage,
+            cluster,
+            history.alerts(),
+            audit.trail(),
+            backups.targets(),
+            clock,
+            parts);
 
     NodeFindings findings =
         new NodeFindings(
@@ -93,7 +100,11 @@ record JobsStage(
                         MirrorFindings.of(mirroring.views().summaries()).stream())
                     .toList(),
             machine,
-            balancing.data().balancer(),
+            () ->
+                Stream.concat(
+                        balancing.data().balancer().findings().stream(),
+                        reporting.audit().findings().stream())
+                    .toList(),
             clock);
     AlertReporter rounds =
         parts.add(

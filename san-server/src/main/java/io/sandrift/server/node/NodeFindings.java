@@ -4,7 +4,6 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.TokenFindings;
 import io.sandrift.server.admin.query.ZoneQuery;
-import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.disks.DiskFindings;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.ChecksumFindings;
@@ -49,7 +48,7 @@ final class NodeFindings {
   private final FaultFindings faults;
   private final Supplier<List<Finding>> ofBackupsAndMirrors;
   private final EnsembleMaintenance machine;
-  private final DataBalancer balancer;
+  private final Supplier<List<Finding>> ofBalancerAndAudit;
   private List<Finding> lastOfServer = List.of();
 
   NodeFindings(
@@ -59,7 +58,7 @@ final class NodeFindings {
       NodeQueries queries,
       Supplier<List<Finding>> ofBackupsAndMirrors,
       EnsembleMaintenance machine,
-      DataBalancer balancer,
+      Supplier<List<Finding>> ofBalancerAndAudit,
       Clock clock) {
     this.clock = clock;
     this.startedAt = clock.instant();
@@ -78,7 +77,7 @@ final class NodeFindings {
     this.faults = new FaultFindings(storage.self());
     this.ofBackupsAndMirrors = ofBackupsAndMirrors;
     this.machine = machine;
-    this.balancer = balancer;
+    this.ofBalancerAndAudit = ofBalancerAndAudit;
   }
 
   /** Makes the next run check the volumes again. May be called on any thread. */
@@ -149,7 +148,7 @@ final class NodeFindings {
                 .map(words -> new Finding(AlertType.LINK_FAULTY, words))
                 .toList()));
     List<Finding> ofDrives = new ArrayList<>(volumes.data().balance().findings(self));
-    findings.addAll(balancer.findings());
+    findings.addAll(ofBalancerAndAudit.get());
     HostFindings.neverFlushing(
             volumes.access().targets().hostsWithoutFlush(HostFindings.WITHOUT_FLUSH))
         .ifPresent(findings::add);
