@@ -1,12 +1,10 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Page;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -14,10 +12,18 @@ import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.users.CallerView;
+import io.sandrift.volume.api.users.UserList;
+import io.sandrift.volume.api.users.UserTokenView;
+import io.sandrift.volume.api.users.UserView;
+import io.sandrift.volume.listing.Order;
+import io.sandrift.volume.listing.Slice;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,18 +61,24 @@ public final class UsersResource implements AdminResource {
 
   static void whoami(Exchange exchange) {
     Caller caller = exchange.caller();
+    Scope scope = caller.scope();
     exchange.answer(
-        withScope(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("name", caller.name())
-                .put("role", caller.role().toString()),
-            caller.scope()));
+        new CallerView(
+            caller.name(),
+            caller.role().toString(),
+            scope == null ? null : scope.prefix(),
+            scope == null ? null : scope.quotaBytes()));
   }
 
   private void list(Exchange exchange) {
+    Page page = exchange.page();
+    List<User> all = users.list();
+    Slice<User> slice = Order.byKey(User::name, false).slice(all, page.after(), 0, page.limit());
     exchange.answer(
-        exchange.page().of("users", users.list(), User::name, user -> (JsonNode) view(user)));
+        new UserList(
+            slice.elements().stream().map(UsersResource::view).toList(),
+            all.size(),
+            slice.next().isEmpty() ? null : slice.next()));
   }
 
   private void create(Exchange exchange) {
@@ -96,7 +108,7 @@ public final class UsersResource implements AdminResource {
               + "' already, and the token can't be shown again; rotate it for a new one");
     }
     exchange.secret();
-    exchange.created("/v1/users/" + user.name(), view(user).put("token", token));
+    exchange.created("/v1/users/" + user.name(), new UserTokenView(view(user), token));
   }
 
   private Optional<Duration> lifetime(RequestBody body) {
@@ -145,7 +157,7 @@ public final class UsersResource implements AdminResource {
         users
             .update(user.name(), now -> now.withQuota(bytes))
             .orElseThrow(() -> missing(user.name()));
-    exchange.changed(view(user), view(changed));
+    exchange.changed(AnswerJson.write(view(user)), AnswerJson.write(view(changed)));
     exchange.answer(view(changed));
   }
 
@@ -171,7 +183,7 @@ public final class UsersResource implements AdminResource {
                     former.withToken(Tokens.hash(token), now, lifetime.orElse(former.lifetime())))
             .orElseThrow(() -> missing(user.name()));
     exchange.secret();
-    exchange.answer(view(changed).put("token", token));
+    exchange.answer(new UserTokenView(view(changed), token));
   }
 
   private User find(Exchange exchange) {
@@ -196,23 +208,15 @@ public final class UsersResource implements AdminResource {
         "role '" + Exchange.shortened(text) + "' is none of viewer, operator, admin");
   }
 
-  private static ObjectNode view(User user) {
-    ObjectNode view =
-        withScope(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("name", user.name())
-                .put("role", user.role().toString())
-                .put("created", user.created().toString())
-                .put("rotated", user.rotated().toString()),
-            user.scope());
-    Instant expires = user.expires();
-    return expires == null ? view : view.put("expires", expires.toString());
-  }
-
-  private static ObjectNode withScope(ObjectNode view, @Nullable Scope scope) {
-    return scope == null
-        ? view
-        : view.put("prefix", scope.prefix()).put("quotaBytes", scope.quotaBytes());
+  private static UserView view(User user) {
+    Scope scope = user.scope();
+    return new UserView(
+        user.name(),
+        user.role().toString(),
+        user.created(),
+        user.rotated(),
+        scope == null ? null : scope.prefix(),
+        scope == null ? null : scope.quotaBytes(),
+        user.expires());
   }
 }

@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.users.UserTokenView;
+import io.sandrift.volume.api.users.UserView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
@@ -9,6 +10,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Durations;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -52,20 +54,25 @@ public final class UserCommand {
   }
 
   /** Says which volumes a user may use. */
-  static String scope(JsonNode user) {
-    long quota = user.path("quotaBytes").asLong();
-    return user.has("prefix")
-        ? user.path("prefix").asText() + "*" + (quota > 0 ? ", up to " + new ByteSize(quota) : "")
-        : "all";
+  static String scope(UserView user) {
+    long quota = Objects.requireNonNullElse(user.quotaBytes(), 0L);
+    return user.prefix() == null
+        ? "all"
+        : user.prefix() + "*" + (quota > 0 ? ", up to " + new ByteSize(quota) : "");
+  }
+
+  static String expiry(UserView user) {
+    return Objects.toString(user.expires(), "never");
   }
 
   /** Shows a user with its token, which is displayed only this once. */
-  static TextTable withToken(JsonNode user) {
+  static TextTable withToken(UserTokenView answer) {
+    UserView user = answer.user();
     return TextTable.ofPairs()
-        .row("Name", user.path("name").asText())
-        .row("Role", user.path("role").asText())
+        .row("Name", user.name())
+        .row("Role", user.role())
         .row("Volumes", scope(user))
-        .row("Expires", user.path("expires").asText("never"))
-        .row("Token", user.path("token").asText());
+        .row("Expires", expiry(user))
+        .row("Token", answer.token());
   }
 }

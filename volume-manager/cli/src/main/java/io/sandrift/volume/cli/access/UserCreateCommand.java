@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.users.UserTokenView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.SizeConverter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -84,8 +85,10 @@ final class UserCreateCommand implements Runnable {
     if (quota != null) {
       body.put("quotaBytes", quota.bytes());
     }
-    JsonNode user =
-        shared.connect().post(UserCommand.USERS, UserCommand.withLifetime(body, expires));
-    shared.print(user, () -> UserCommand.withToken(user));
+    Answer<UserTokenView> user =
+        shared
+            .connect()
+            .post(UserCommand.USERS, UserCommand.withLifetime(body, expires), UserTokenView.class);
+    shared.print(user, UserCommand::withToken);
   }
 }

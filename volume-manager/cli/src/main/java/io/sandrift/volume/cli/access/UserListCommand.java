@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.users.UserList;
+import io.sandrift.volume.api.users.UserView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
@@ -18,22 +19,22 @@ final class UserListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = shared.connect().list(UserCommand.USERS, "users");
     shared.print(
-        answer,
-        () -> {
-          TextTable table =
-              TextTable.headed("NAME", "ROLE", "CREATED", "TOKEN SINCE", "VOLUMES", "EXPIRES");
-          for (JsonNode user : answer.path("users")) {
-            table.row(
-                user.path("name").asText(),
-                user.path("role").asText(),
-                user.path("created").asText(),
-                user.path("rotated").asText(),
-                UserCommand.scope(user),
-                user.path("expires").asText("never"));
-          }
-          return table;
-        });
+        shared.connect().list(UserCommand.USERS, "users", UserList.class), UserListCommand::table);
+  }
+
+  private static TextTable table(UserList list) {
+    TextTable table =
+        TextTable.headed("NAME", "ROLE", "CREATED", "TOKEN SINCE", "VOLUMES", "EXPIRES");
+    for (UserView user : list.users()) {
+      table.row(
+          user.name(),
+          user.role(),
+          user.created().toString(),
+          user.rotated().toString(),
+          UserCommand.scope(user),
+          UserCommand.expiry(user));
+    }
+    return table;
   }
 }

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.users.UserView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
@@ -35,13 +36,15 @@ final class UserQuotaCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode user =
+    Answer<UserView> user =
         shared
             .connect()
             .put(
                 UserCommand.path(name) + "/quota",
-                JsonNodeFactory.instance.objectNode().put("quotaBytes", quota.bytes()));
+                JsonNodeFactory.instance.objectNode().put("quotaBytes", quota.bytes()),
+                UserView.class);
     shared.print(
-        user, () -> TextTable.ofPairs().row("Name", name).row("Volumes", UserCommand.scope(user)));
+        user,
+        view -> TextTable.ofPairs().row("Name", name).row("Volumes", UserCommand.scope(view)));
   }
 }

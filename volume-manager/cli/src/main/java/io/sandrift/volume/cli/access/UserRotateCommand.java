@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.users.UserTokenView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,12 +35,13 @@ final class UserRotateCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode user =
+    Answer<UserTokenView> user =
         shared
             .connect()
             .post(
                 UserCommand.path(name) + "/token",
-                UserCommand.withLifetime(JsonNodeFactory.instance.objectNode(), expires));
-    shared.print(user, () -> UserCommand.withToken(user));
+                UserCommand.withLifetime(JsonNodeFactory.instance.objectNode(), expires),
+                UserTokenView.class);
+    shared.print(user, UserCommand::withToken);
   }
 }

@@ -1,0 +1,23 @@
+package io.sandrift.volume.api.users;
+
+import io.sandrift.volume.api.AnswerOf;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user of the admin API.
+ *
+ * @param rotated when its present token was made
+ * @param prefix with which the names of its volumes begin; absent if it may use all
+ * @param quotaBytes present with a prefix; 0 means no limit
+ * @param expires absent if the token never does
+ */
+@AnswerOf("PUT /v1/users/{user}/quota")
+public record UserView(
+    String name,
+    String role,
+    Instant created,
+    Instant rotated,
+    @Nullable String prefix,
+    @Nullable Long quotaBytes,
+    @Nullable Instant expires) {}
