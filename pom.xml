@@ -51,6 +51,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.1</jackson.version>
+    <nimbus-oidc.version>11.39</nimbus-oidc.version>
     <javalin.version>7.3.0</javalin.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <jakarta-mail.version>2.1.5</jakarta-mail.version>
@@ -284,6 +285,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${nimbus-oidc.version}</version>
       </dependency>
       <dependency>
         <groupId>io.javalin</groupId>

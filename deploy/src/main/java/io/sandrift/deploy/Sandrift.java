@@ -40,6 +40,9 @@ import io.sandrift.volume.cli.repartition.RepartitionCommand;
 import io.sandrift.volume.cli.session.PolicyCommand;
 import io.sandrift.volume.cli.session.SessionCommand;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
+import io.sandrift.volume.cli.sso.LoginCommand;
+import io.sandrift.volume.cli.sso.LogoutCommand;
+import io.sandrift.volume.cli.sso.SsoCommand;
 import io.sandrift.volume.cli.volume.TrashCommand;
 import io.sandrift.volume.cli.volume.VolumeCommand;
 import java.io.IOException;
@@ -129,7 +132,9 @@ public final class Sandrift {
             new Subcommand("snapshot", SnapshotCommand::new),
             new Subcommand("backup", BackupCommand::new),
             new Subcommand("mirror", MirrorCommand::new),
-            new Subcommand("trash", TrashCommand::new)),
+            new Subcommand("trash", TrashCommand::new),
+            new Subcommand("login", LoginCommand::new),
+            new Subcommand("logout", LogoutCommand::new)),
         new Group(
             "Hosts",
             new Subcommand("host", HostCommand::commandLine),
@@ -144,6 +149,7 @@ public final class Sandrift {
             new Subcommand("disk", () -> DiskCommands.commandLine(environment)),
             new Subcommand("store", StoreCommand::new),
             new Subcommand("user", UserCommand::new),
+            new Subcommand("sso", SsoCommand::new),
             new Subcommand("notify", NotifyCommand::new)),
         new Group(
             "Load and balance",

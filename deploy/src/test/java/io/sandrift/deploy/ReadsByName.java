@@ -81,8 +81,6 @@ final class ReadsByName {
           "volume.cli.access.AttachmentListCommand",
           "volume.cli.access.AttachmentTokenCommand",
           "volume.cli.access.DisconnectOption",
-          "volume.cli.access.UserCommand",
-          "volume.cli.access.UserListCommand",
           "volume.cli.backup.BackupExpireCommand",
           "volume.cli.backup.BackupJobCommands",
           "volume.cli.backup.BackupMixin",

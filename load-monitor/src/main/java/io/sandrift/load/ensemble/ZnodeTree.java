@@ -32,6 +32,7 @@ public enum ZnodeTree {
   MIRRORS("mirrors", Recovery.SAVES),
   WRITERS("writers", Recovery.SAVES),
   USERS("users", Recovery.SAVES),
+  SSO("sso", Recovery.SAVES),
   CHANNELS("channels", Recovery.SAVES),
   SILENCES("silences", Recovery.SAVES),
   LIMITS("limits", Recovery.SAVES),
@@ -54,6 +55,9 @@ public enum ZnodeTree {
   /** A saved copy would bring used tokens back. */
   HOST_TOKENS("host-tokens", Recovery.DROPS),
   PAIR_TOKENS("pair-tokens", Recovery.DROPS),
+  /** A saved copy would bring ended sign-ins back. */
+  SIGN_INS("sign-ins", Recovery.DROPS),
+  SIGN_IN_NONCES("sign-in-nonces", Recovery.DROPS),
 
   CLUSTER("cluster", Recovery.OWNS),
   COUNTERS("counters", Recovery.OWNS),

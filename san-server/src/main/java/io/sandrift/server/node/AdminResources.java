@@ -215,6 +215,7 @@ final class AdminResources {
             sessions(),
             limits(),
             servers(),
+            singleSignOn(),
             monitoring(),
             notifications(),
             demo())
@@ -458,6 +459,17 @@ final class AdminResources {
                     .toList(),
             history.alerts()::open),
         new UsersResource(volumes.access().users(), clock));
+  }
+
+  private List<AdminResource> singleSignOn() {
+    return volumes
+        .access()
+        .sso()
+        .resources(
+            status::members,
+            () -> HostTokenMaker.allAdminUrls(settings, status.members().stream()),
+            link,
+            jobs.audit().trail());
   }
 
   private AddressUsers addressUsers(ServerId server) {

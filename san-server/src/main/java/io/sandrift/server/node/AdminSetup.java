@@ -4,6 +4,7 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.admin.http.RequestAuthenticator;
+import io.sandrift.server.admin.http.SignInTokens;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.admin.http.connection.RequestLimits;
 import io.sandrift.server.node.setup.ClusterDirectory;
@@ -101,6 +102,7 @@ final class AdminSetup {
       AuditLog audit,
       String serverId,
       Users users,
+      SignInTokens signIns,
       List<AdminResource> resources)
       throws SetupException {
     String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
@@ -109,6 +111,7 @@ final class AdminSetup {
             address.getAddress(),
             settings.get(ServerSettings.ADMIN_REQUIRE_TOKEN),
             users,
+            signIns,
             tokenFile.isEmpty() ? null : token(tokenFile),
             InstantSource.system());
     RequestLimits limits =

@@ -45,6 +45,7 @@ record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext gro
                 jobs.audit(),
                 storage.self().value(),
                 volumes.access().users(),
+                volumes.access().sso().tokens(),
                 resources));
     try {
       server.start();

@@ -4,6 +4,7 @@ import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.admin.cluster.ZooKeeperUsers;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.User;
+import io.sandrift.server.admin.sso.SingleSignOn;
 import io.sandrift.server.hosting.ImportGuard;
 import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeTargets;
@@ -37,6 +38,7 @@ record NodeAccess(
     AccessLists lists,
     ImportMarks imports,
     ZooKeeperUsers users,
+    SingleSignOn sso,
     VolumeTargets targets,
     Qos qos) {
 
@@ -58,12 +60,10 @@ record NodeAccess(
             storage.store().health()::hasHungForLong);
     AbandonedLogins abandoned =
         new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost, clock::earliest);
+    byte[] secret = ClusterSecret.find(settings, storage.zookeeper());
     AccessLists access =
         parts.add(
-            new AccessLists(
-                storage.zookeeper(),
-                ClusterSecret.find(settings, storage.zookeeper()),
-                settings.get(ServerSettings.ACCESS_OPEN)));
+            new AccessLists(storage.zookeeper(), secret, settings.get(ServerSettings.ACCESS_OPEN)));
     ExtendedCopyLogins copies =
         new ExtendedCopyLogins(storage.zookeeper(), cluster.peers().calls());
     VolumeTargets targets =
@@ -96,6 +96,7 @@ record NodeAccess(
         access,
         parts.add(new ImportMarks(storage.zookeeper())),
         parts.add(new ZooKeeperUsers(storage.zookeeper())),
+        parts.add(new SingleSignOn(storage.self(), storage.zookeeper(), secret, clock)),
         targets,
         qos);
   }

@@ -156,6 +156,7 @@ final class NodeFindings {
     machine.ownFinding().ifPresent(findings::add);
     machine.diskKeyFinding().ifPresent(findings::add);
     machine.restartFinding().ifPresent(findings::add);
+    volumes.access().sso().finding().ifPresent(findings::add);
     volumes
         .upkeep()
         .clock()

@@ -4,6 +4,7 @@ import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.OutdatedCatalogResource;
 import io.sandrift.server.admin.cluster.SavedUsers;
 import io.sandrift.server.admin.http.AdminServer;
+import io.sandrift.server.admin.http.SignInTokens;
 import io.sandrift.server.admin.monitoring.DashboardResource;
 import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.node.setup.SetupException;
@@ -70,6 +71,7 @@ final class RecoveryWait {
                   AdminSetup.audit(storage.directory().audit()),
                   storage.self().value(),
                   new SavedUsers(own.catalog()),
+                  SignInTokens.NONE,
                   List.of(
                       new CatalogRecoveryResource(rebuild),
                       new DashboardResource(),

@@ -210,6 +210,7 @@ record VolumeStage(
       lists.start();
       access.imports().start();
       access.users().start();
+      access.sso().start();
       data.guard().start(clone -> lists.change(clone.id(), list -> list.opened(false)));
       data.disks().start(hosting, data.online(), data.balance()::mode, parts);
 

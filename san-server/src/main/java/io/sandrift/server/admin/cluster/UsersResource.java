@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -90,12 +89,13 @@ public final class UsersResource implements AdminResource {
       user =
           new User(
               body.text("name"),
-              role(body.text("role")),
+              Role.ofUser(body.text("role")),
               Tokens.hash(token),
               now,
               now,
               scope(body),
-              lifetime(body).filter(time -> !time.isZero()).map(now::plus).orElse(null));
+              lifetime(body).filter(time -> !time.isZero()).map(now::plus).orElse(null),
+              User.Maker.of(exchange.caller()));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
@@ -180,7 +180,11 @@ public final class UsersResource implements AdminResource {
             .update(
                 user.name(),
                 former ->
-                    former.withToken(Tokens.hash(token), now, lifetime.orElse(former.lifetime())))
+                    former.withToken(
+                        Tokens.hash(token),
+                        now,
+                        lifetime.orElse(former.lifetime()),
+                        User.Maker.of(exchange.caller())))
             .orElseThrow(() -> missing(user.name()));
     exchange.secret();
     exchange.answer(new UserTokenView(view(changed), token));
@@ -198,18 +202,9 @@ public final class UsersResource implements AdminResource {
     return new Problem(404, "there is no user '" + Exchange.shortened(name) + "'");
   }
 
-  private static Role role(String text) {
-    for (Role role : Role.values()) {
-      if (role != Role.ANYONE && role.toString().equals(text.toLowerCase(Locale.ROOT))) {
-        return role;
-      }
-    }
-    throw new IllegalArgumentException(
-        "role '" + Exchange.shortened(text) + "' is none of viewer, operator, admin");
-  }
-
   private static UserView view(User user) {
     Scope scope = user.scope();
+    User.Maker maker = user.madeBy();
     return new UserView(
         user.name(),
         user.role().toString(),
@@ -217,6 +212,8 @@ public final class UsersResource implements AdminResource {
         user.rotated(),
         scope == null ? null : scope.prefix(),
         scope == null ? null : scope.quotaBytes(),
-        user.expires());
+        user.expires(),
+        maker == null ? null : maker.name(),
+        maker == null ? null : maker.subject());
   }
 }

@@ -52,7 +52,8 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
       String created,
       String rotated,
       @Nullable Scope scope,
-      @Nullable String expires) {}
+      @Nullable String expires,
+      User.@Nullable Maker madeBy) {}
 
   private final ZnodeTable<User> table;
 
@@ -118,7 +119,8 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
             user.created().toString(),
             user.rotated().toString(),
             user.scope(),
-            expires == null ? null : expires.toString()));
+            expires == null ? null : expires.toString(),
+            user.madeBy()));
   }
 
   /** A user whose record can't be read has no access, which is the safe side. */
@@ -132,7 +134,8 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
           Instant.parse(stored.created()),
           Instant.parse(stored.rotated()),
           stored.scope(),
-          stored.expires() == null ? null : Instant.parse(stored.expires()));
+          stored.expires() == null ? null : Instant.parse(stored.expires()),
+          stored.madeBy());
     } catch (IOException | RuntimeException e) {
       log.error("Ignoring {}: {}", znode.getPath(), e.toString());
       return null;

@@ -77,6 +77,11 @@ public final class AdminRoutes {
     return add(new Route("POST", path, rule, endpoint, true, MAX_LONG_BODY_BYTES, true));
   }
 
+  /** As {@link #post}, but the endpoint itself decides what to audit. */
+  public AdminRoutes postUnaudited(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("POST", path, rule, endpoint, true, MAX_BODY_BYTES, false));
+  }
+
   /** A POST of the protocol between two clusters; not in the OpenAPI document. */
   public AdminRoutes internal(String path, RouteRule rule, boolean isAudited, Endpoint endpoint) {
     return add(new Route("POST", path, rule, endpoint, false, MAX_BODY_BYTES, isAudited));

@@ -10,11 +10,18 @@ import org.jspecify.annotations.Nullable;
  * @param role the caller's permissions
  * @param address the request's source address
  * @param scope null if the role holds for the whole cluster
+ * @param subject the identity provider's id of a person who has signed in there; otherwise null
  */
-public record Caller(String name, Role role, String address, @Nullable Scope scope) {
+public record Caller(
+    String name, Role role, String address, @Nullable Scope scope, @Nullable String subject) {
 
   public Caller(String name, Role role, String address) {
-    this(name, role, address, null);
+    this(name, role, address, null, null);
+  }
+
+  /** Tells callers apart. Two people of an identity provider may have the same name. */
+  String identity() {
+    return subject == null ? name : "sso:" + subject;
   }
 
   /**

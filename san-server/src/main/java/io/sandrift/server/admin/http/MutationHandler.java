@@ -164,7 +164,7 @@ final class MutationHandler {
       throw new Problem(
           400, "an Idempotency-Key has 1 to " + MAX_KEY_CHARACTERS + " characters; a UUID will do");
     }
-    String key = exchange.caller().name() + '\n' + given;
+    String key = exchange.caller().identity() + '\n' + given;
     String fingerprint = fingerprint(exchange);
     Exchange.Answer before = begin(key, fingerprint);
     if (before != null) {

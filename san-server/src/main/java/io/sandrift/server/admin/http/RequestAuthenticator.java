@@ -30,6 +30,9 @@ public final class RequestAuthenticator {
   /** The limit for one user: about as many pages as a person keeps open. */
   static final int MAX_STREAMS_OF_USER = 16;
 
+  /** The wrong tokens that one address may send in a minute. */
+  static final int MAX_FAILURES = 10;
+
   private static final String INVALID_TOKEN = "Bearer realm=\"sandrift\", error=\"invalid_token\"";
 
   /**
@@ -42,11 +45,22 @@ public final class RequestAuthenticator {
   private final InetAddress listening;
   private final boolean asksForToken;
   private final Users users;
+  private final SignInTokens signIns;
   private final InstantSource clock;
   private final @Nullable String firstTokenHash;
-  private final FailedLoginLimiter failures;
+  private final AddressRateLimiter failures;
 
   private final Map<EventStream, Listener> streams = new ConcurrentHashMap<>();
+
+  /** An authenticator without single sign-on. */
+  public RequestAuthenticator(
+      InetAddress listening,
+      boolean asksForToken,
+      Users users,
+      @Nullable String firstToken,
+      InstantSource clock) {
+    this(listening, asksForToken, users, SignInTokens.NONE, firstToken, clock);
+  }
 
   /**
    * @param listening where the API listens
@@ -58,15 +72,18 @@ public final class RequestAuthenticator {
       InetAddress listening,
       boolean asksForToken,
       Users users,
+      SignInTokens signIns,
       @Nullable String firstToken,
       InstantSource clock) {
     this.listening = Objects.requireNonNull(listening);
     this.asksForToken = asksForToken || !listening.isLoopbackAddress();
     this.users = users;
+    this.signIns = signIns;
     this.clock = clock;
     this.firstTokenHash = firstToken == null ? null : Tokens.hash(firstToken);
-    this.failures = new FailedLoginLimiter(clock);
+    this.failures = new AddressRateLimiter(MAX_FAILURES, clock);
     users.onChange(this::closeStreams);
+    signIns.onChange(this::closeStreams);
   }
 
   /**
@@ -107,7 +124,8 @@ public final class RequestAuthenticator {
             "this needs a token of the role "
                 + needed
                 + ", as Authorization: Bearer TOKEN; for commands set SANDRIFT_TOKEN, or keep it in"
-                + " a file that SANDRIFT_TOKEN_FILE names ('sandrift user create' makes one)");
+                + " a file that SANDRIFT_TOKEN_FILE names ('sandrift user create' makes one)"
+                + (signIns.isEnabled() ? ", or run 'sandrift login'" : ""));
       }
       return new Caller("local", Role.ADMIN, address);
     }
@@ -123,20 +141,23 @@ public final class RequestAuthenticator {
       if (host.isPresent()) {
         return new Caller(host.get(), Role.ANYONE, address);
       }
-      long blocked = failures.blockedFor(address).toSeconds();
+      long blocked = failures.tryCount(address).toSeconds();
       if (blocked > 0) {
         context.header("Retry-After", Long.toString(blocked));
         throw new Problem(
             429, "too many wrong tokens came from " + address + "; repeat in " + blocked + " s");
       }
-      failures.failed(address);
+
       context.header("WWW-Authenticate", INVALID_TOKEN);
       throw isOfHost
           ? Problem.ofHostToken()
           : new Problem(
               401,
               "invalid-token",
-              "the token is unknown; it may have been rotated or its user deleted");
+              "the token is unknown; it may have been rotated or its user deleted"
+                  + (signIns.isEnabled()
+                      ? ". If your sign-in has expired or was ended, run 'sandrift login'"
+                      : ""));
     }
     Instant expires = expiry(token.get()).orElse(Instant.MAX);
     if (!clock.instant().isBefore(expires)) {
@@ -144,8 +165,10 @@ public final class RequestAuthenticator {
       throw new Problem(
           401,
           "invalid-token",
-          "the token expired at %s; an admin gets a new one with 'sandrift user rotate %s'"
-              .formatted(expires, caller.name()));
+          caller.subject() != null
+              ? "your sign-in expired at %s; run 'sandrift login'".formatted(expires)
+              : "the token expired at %s; an admin gets a new one with 'sandrift user rotate %s'"
+                  .formatted(expires, caller.name()));
     }
     if (!caller.role().covers(needed)) {
       throw new Problem(
@@ -156,7 +179,9 @@ public final class RequestAuthenticator {
               + caller.role()
               + ", and this needs "
               + needed
-              + "; an admin can make a user of that role");
+              + (caller.subject() == null
+                  ? "; an admin can make a user of that role"
+                  : "; the role comes from your groups at the time of the sign-in"));
     }
     return caller;
   }
@@ -183,7 +208,7 @@ public final class RequestAuthenticator {
     if (streams.size() >= MAX_STREAMS) {
       throw new Problem(503, MAX_STREAMS + " streams of events are open; close some first");
     }
-    long own = streams.values().stream().filter(by -> by.user().equals(caller.name())).count();
+    long own = streams.values().stream().filter(by -> by.user().equals(caller.identity())).count();
     if (own >= MAX_STREAMS_OF_USER) {
       throw new Problem(
           429, "user '" + caller.name() + "' has " + own + " streams of events open; close some");
@@ -192,7 +217,7 @@ public final class RequestAuthenticator {
 
   /** Remembers a stream, so that it ends with the token that it was opened with. */
   void opened(Context context, Caller caller, EventStream stream) {
-    streams.put(stream, new Listener(caller.name(), token(context).orElse("")));
+    streams.put(stream, new Listener(caller.identity(), token(context).orElse("")));
     stream.onEnd(() -> streams.remove(stream));
     token(context)
         .flatMap(this::expiry)
@@ -202,7 +227,10 @@ public final class RequestAuthenticator {
   }
 
   private Optional<Instant> expiry(String token) {
-    return users.ofToken(token).map(User::expires);
+    return users
+        .ofToken(token)
+        .map(User::expires)
+        .or(() -> signIns.ofToken(token).map(SignInTokens.Holder::expires));
   }
 
   private void closeStreams() {
@@ -220,7 +248,15 @@ public final class RequestAuthenticator {
     }
     return users
         .ofToken(token)
-        .map(user -> new Caller(user.name(), user.role(), address, user.scope()))
+        .map(user -> new Caller(user.name(), user.role(), address, user.scope(), null))
+        .or(
+            () ->
+                signIns
+                    .ofToken(token)
+                    .map(
+                        person ->
+                            new Caller(
+                                person.name(), person.role(), address, null, person.subject())))
         .orElse(null);
   }
 

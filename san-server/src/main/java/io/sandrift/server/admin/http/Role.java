@@ -1,5 +1,7 @@
 package io.sandrift.server.admin.http;
 
+import io.sandrift.volume.text.Words;
+import java.util.List;
 import java.util.Locale;
 
 /** A level of permission in the admin API. Each role includes the preceding ones. */
@@ -16,6 +18,21 @@ public enum Role implements RouteRule {
   @Override
   public Role role() {
     return this;
+  }
+
+  /**
+   * Parses a role that a user can have.
+   *
+   * @throws IllegalArgumentException if the text names none
+   */
+  public static Role ofUser(String text) {
+    for (Role role : List.of(VIEWER, OPERATOR, ADMIN)) {
+      if (role.toString().equals(text.toLowerCase(Locale.ROOT))) {
+        return role;
+      }
+    }
+    throw new IllegalArgumentException(
+        "role '" + Words.shortened(text, 60) + "' is none of viewer, operator, admin");
   }
 
   /** Whether a caller of this role may do what {@code needed} may. */

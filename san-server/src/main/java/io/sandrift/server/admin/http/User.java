@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param rotated when the present token was made
  * @param scope null if the role holds for the whole cluster
  * @param expires when the token stops working; null for never
+ * @param madeBy who made the present token; null if release 0.7 or an older one made it
  */
 public record User(
     String name,
@@ -24,7 +25,15 @@ public record User(
     Instant created,
     Instant rotated,
     @Nullable Scope scope,
-    @Nullable Instant expires) {
+    @Nullable Instant expires,
+    @Nullable Maker madeBy) {
+
+  /** The {@link Caller} who made a token, and so has seen it. */
+  public record Maker(String name, @Nullable String subject) {
+    public static Maker of(Caller caller) {
+      return new Maker(caller.name(), caller.subject());
+    }
+  }
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._@+-]{0,61}[a-z0-9])?");
 
@@ -38,9 +47,16 @@ public record User(
   /**
    * @param lifetime of the token; zero for no end
    */
-  public User withToken(String hash, Instant now, Duration lifetime) {
+  public User withToken(String hash, Instant now, Duration lifetime, Maker maker) {
     return new User(
-        name, role, hash, created, now, scope, lifetime.isZero() ? null : now.plus(lifetime));
+        name,
+        role,
+        hash,
+        created,
+        now,
+        scope,
+        lifetime.isZero() ? null : now.plus(lifetime),
+        maker);
   }
 
   /** For how long the present token was made; zero if it has no end. */
@@ -53,7 +69,14 @@ public record User(
     return scope == null
         ? this
         : new User(
-            name, role, tokenHash, created, rotated, new Scope(scope.prefix(), bytes), expires);
+            name,
+            role,
+            tokenHash,
+            created,
+            rotated,
+            new Scope(scope.prefix(), bytes),
+            expires,
+            madeBy);
   }
 
   /** The name, if a user can have it. */

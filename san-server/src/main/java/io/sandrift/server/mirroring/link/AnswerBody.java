@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Collects the body of one HTTP response, up to a limit, and tells whether it is still arriving.
  * Java's own handlers have no limit, and its timeout ends with the headers.
  */
-final class AnswerBody implements HttpResponse.BodySubscriber<byte[]> {
+public final class AnswerBody implements HttpResponse.BodySubscriber<byte[]> {
 
   private final CompletableFuture<byte[]> result = new CompletableFuture<>();
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private volatile Flow.@Nullable Subscription subscription;
   private final int maxBytes;
 
-  AnswerBody(int maxBytes) {
+  public AnswerBody(int maxBytes) {
     this.maxBytes = maxBytes;
   }
 
@@ -31,7 +31,7 @@ final class AnswerBody implements HttpResponse.BodySubscriber<byte[]> {
   }
 
   /** Closes the connection, unless the body is complete. Safe for all threads. */
-  void cancel() {
+  public void cancel() {
     Flow.Subscription open = subscription;
     if (result.completeExceptionally(new IOException("the answer is too long")) && open != null) {
       open.cancel();

@@ -50,6 +50,7 @@ public enum AlertType {
   CERTIFICATE_EXPIRING("CertificateExpiring", "warning", Duration.ZERO),
   TOKEN_EXPIRING("TokenExpiring", "warning", Duration.ZERO),
   TOKEN_EXPIRED("TokenExpired", "critical", Duration.ZERO),
+  SSO_PROVIDER_FAILING("SsoProviderFailing", "warning", Duration.ofMinutes(1)),
   ZOOKEEPER_MEMBER_DOWN("ZooKeeperMemberDown", "warning", Duration.ofSeconds(30)),
   RESTART_NEEDED("RestartNeeded", "warning", Duration.ofSeconds(30)),
   INTERNAL_ERROR("InternalError", "warning", Duration.ZERO),

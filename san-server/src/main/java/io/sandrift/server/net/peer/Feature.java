@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  */
 public enum Feature {
   /** A server keeps a mirror's recovery points for the chosen time, and honours their holds. */
-  MIRROR_RETENTION(9);
+  MIRROR_RETENTION(9),
+
+  /** A server accepts the tokens of single sign-on, and saves its settings with the catalog. */
+  SINGLE_SIGN_ON(9);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =

@@ -49,7 +49,7 @@ class TokenFindingsTest {
 
   private static User user(int days, boolean hasPrefix) {
     Scope scope = hasPrefix ? new Scope("pve-", 0) : null;
-    return new User("u" + days, Role.ADMIN, "", Instant.EPOCH, Instant.EPOCH, scope, null)
-        .withToken("", Instant.EPOCH, Duration.ofDays(days));
+    return new User("u" + days, Role.ADMIN, "", Instant.EPOCH, Instant.EPOCH, scope, null, null)
+        .withToken("", Instant.EPOCH, Duration.ofDays(days), new User.Maker("local", null));
   }
 }

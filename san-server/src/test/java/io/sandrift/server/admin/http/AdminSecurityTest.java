@@ -289,7 +289,7 @@ class AdminSecurityTest {
   @Test
   void guessingTokensIsStopped() throws Exception {
     List<Integer> answers = new ArrayList<>();
-    for (int i = 0; i <= FailedLoginLimiter.MAX_FAILURES; i++) {
+    for (int i = 0; i <= RequestAuthenticator.MAX_FAILURES; i++) {
       answers.add(send("GET", "/look", "wrong-" + i, null).statusCode());
     }
     assertThat(answers).startsWith(401).endsWith(429);
@@ -298,7 +298,7 @@ class AdminSecurityTest {
   @Test
   void validTokenIsAcceptedFromABlockedAddress() throws Exception {
     String token = create("ann", "viewer");
-    for (int i = 0; i <= FailedLoginLimiter.MAX_FAILURES; i++) {
+    for (int i = 0; i <= RequestAuthenticator.MAX_FAILURES; i++) {
       send("GET", "/look", "wrong-" + i, null);
     }
     assertThat(send("GET", "/look", token, null).statusCode()).isEqualTo(200);

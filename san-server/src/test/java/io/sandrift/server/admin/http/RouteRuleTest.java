@@ -47,6 +47,7 @@ class RouteRuleTest {
             Instant.EPOCH,
             Instant.EPOCH,
             new Scope("k8s-", 0),
+            null,
             null));
     server =
         new AdminServer(

@@ -25,6 +25,10 @@ public class AdminMixin {
     return server;
   }
 
+  public AdminOption options() {
+    return admin;
+  }
+
   /** Whether the user has named a server, by an option or in the environment. */
   public boolean namesServer() {
     return admin.namesServer();

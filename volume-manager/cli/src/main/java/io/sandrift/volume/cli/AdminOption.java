@@ -62,8 +62,46 @@ public final class AdminOption {
     return address != null;
   }
 
+  /** As {@link #connect}, for a user who has no token yet. */
+  public AdminClient connectWithoutToken() {
+    return client(address, null);
+  }
+
+  /** As {@link #connect}, with the token in {@link #tokenFile} even if SANDRIFT_TOKEN is set. */
+  public AdminClient connectWithTokenFile() {
+    return client(address, read(tokenFile()));
+  }
+
+  /** The file that the user named, or else the usual one. It may not exist. */
+  public Path tokenFile() {
+    return tokenFile == null || tokenFile.isEmpty()
+        ? Path.of(System.getProperty("user.home", ""), ".config", "sandrift", "token")
+        : Path.of(tokenFile);
+  }
+
+  /** Whether commands use SANDRIFT_TOKEN instead of {@link #tokenFile}. */
+  public boolean prefersTokenVariable() {
+    return !namesTokenFile() && !tokenVariable().isEmpty();
+  }
+
+  /** Whether a token in {@link #tokenFile} would replace the one that root has on a server. */
+  public boolean wouldHideRootsToken() {
+    return !namesTokenFile() && LocalServerLookup.find().isPresent();
+  }
+
+  private boolean namesTokenFile() {
+    return tokenFile != null && !tokenFile.isEmpty();
+  }
+
+  private static String tokenVariable() {
+    return Optional.ofNullable(System.getenv("SANDRIFT_TOKEN")).orElse("").strip();
+  }
+
   private AdminClient client(@Nullable String named) {
-    String token = token();
+    return client(named, token());
+  }
+
+  private AdminClient client(@Nullable String named, @Nullable String token) {
     String trusted = authority == null || authority.isEmpty() ? null : authority;
     // Root's token is safe at another address too, if only the cluster's authority is trusted
     // there.
@@ -87,15 +125,10 @@ public final class AdminOption {
   }
 
   private @Nullable String token() {
-    if (tokenFile != null && !tokenFile.isEmpty()) {
-      return read(Path.of(tokenFile));
+    if (prefersTokenVariable()) {
+      return pasted(tokenVariable());
     }
-    String given = Optional.ofNullable(System.getenv("SANDRIFT_TOKEN")).orElse("").strip();
-    if (!given.isEmpty()) {
-      return pasted(given);
-    }
-    Path usual = Path.of(System.getProperty("user.home", ""), ".config", "sandrift", "token");
-    return Files.isReadable(usual) ? read(usual) : null;
+    return namesTokenFile() || Files.isReadable(tokenFile()) ? read(tokenFile()) : null;
   }
 
   /** A user's token, or else the first line: the token in a server's settings may be any text. */

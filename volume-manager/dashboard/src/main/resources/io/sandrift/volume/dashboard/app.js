@@ -4,6 +4,7 @@ import { awaitsRecovery } from "./data/cluster.js";
 import { connect, connection, hasRole } from "./data/connection.js";
 import { onRedraw, redraw } from "./data/queries.js";
 import { route } from "./data/route.js";
+import { finishSignIn } from "./data/sso.js";
 import { alertsPage } from "./pages/alerts.js";
 import { backupsPage, backupTargetPage } from "./pages/backups.js";
 import { classesPage } from "./pages/classes.js";
@@ -92,4 +93,4 @@ addEventListener("keydown", (event) => {
 });
 
 redraw();
-connect();
+finishSignIn().then(connect);

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param prefix with which the names of its volumes begin; absent if it may use all
  * @param quotaBytes present with a prefix; 0 means no limit
  * @param expires absent if the token never does
+ * @param madeBy who made the present token; absent if that wasn't recorded
+ * @param madeBySubject the identity provider's id of that person, if they had signed in there
  */
 @AnswerOf("PUT /v1/users/{user}/quota")
 public record UserView(
@@ -20,4 +22,6 @@ public record UserView(
     Instant rotated,
     @Nullable String prefix,
     @Nullable Long quotaBytes,
-    @Nullable Instant expires) {}
+    @Nullable Instant expires,
+    @Nullable String madeBy,
+    @Nullable String madeBySubject) {}

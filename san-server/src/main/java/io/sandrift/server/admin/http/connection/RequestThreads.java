@@ -16,13 +16,19 @@ import org.eclipse.jetty.util.Callback;
  * <p>Health probes are answered even when all workers are blocked. Liveness probes run on Jetty's
  * own threads, which never block. Readiness probes wait for ZooKeeper and the other servers, so
  * they have a separate pool. So have the requests of paired sites, whose transfers must not block
- * users.
+ * users, and sign-ins, which wait for an identity provider.
  */
 final class RequestThreads extends Handler.Wrapper {
 
   private static final int THREADS = 16;
   private static final int PROBE_THREADS = 8;
   private static final int LINK_THREADS = 24;
+  private static final int LOGIN_THREADS = 8;
+
+  /** Few, so that sign-ins at a hanging provider leave connections for other requests. */
+  private static final int MAX_WAITING_LOGINS = 24;
+
+  private static final String LOGIN = "/v1/login/";
   private static final String LINK = "/v1/mirror-link/";
   private static final String HEALTH = "/health";
   private static final String READY = HEALTH + "/ready";
@@ -30,6 +36,7 @@ final class RequestThreads extends Handler.Wrapper {
   private final ThreadPoolExecutor threads;
   private final ThreadPoolExecutor probeThreads;
   private final ThreadPoolExecutor linkThreads;
+  private final ThreadPoolExecutor loginThreads;
   private final ResponseBuffers buffers;
 
   /**
@@ -41,6 +48,7 @@ final class RequestThreads extends Handler.Wrapper {
     this.threads = Daemons.pool("admin", THREADS, waiting);
     this.probeThreads = Daemons.pool("admin-ready", PROBE_THREADS, waiting);
     this.linkThreads = Daemons.pool("admin-link", LINK_THREADS, waiting);
+    this.loginThreads = Daemons.pool("admin-login", LOGIN_THREADS, MAX_WAITING_LOGINS);
   }
 
   @Override
@@ -51,7 +59,8 @@ final class RequestThreads extends Handler.Wrapper {
       return super.handle(request, response, callback);
     }
     try {
-      ThreadPoolExecutor pool = path.startsWith(LINK) ? linkThreads : threads;
+      ThreadPoolExecutor pool =
+          path.startsWith(LINK) ? linkThreads : path.startsWith(LOGIN) ? loginThreads : threads;
       (isReadiness ? probeThreads : pool).execute(() -> answer(request, response, callback));
     } catch (RejectedExecutionException e) {
       Response.writeError(
@@ -77,6 +86,7 @@ final class RequestThreads extends Handler.Wrapper {
   protected void doStop() throws Exception {
     threads.shutdownNow();
     probeThreads.shutdownNow();
+    loginThreads.shutdownNow();
     // Not interrupted, since they may be reading the store's files.
     linkThreads.shutdown();
     super.doStop();

@@ -4,6 +4,7 @@ import io.sandrift.volume.api.users.UserList;
 import io.sandrift.volume.api.users.UserView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,7 +26,16 @@ final class UserListCommand implements Runnable {
 
   private static TextTable table(UserList list) {
     TextTable table =
-        TextTable.headed("NAME", "ROLE", "CREATED", "TOKEN SINCE", "VOLUMES", "EXPIRES");
+        TextTable.headed(
+                "NAME",
+                "ROLE",
+                "CREATED",
+                "TOKEN SINCE",
+                "VOLUMES",
+                "EXPIRES",
+                "MADE BY",
+                "SUBJECT")
+            .onlyIfWide("SUBJECT");
     for (UserView user : list.users()) {
       table.row(
           user.name(),
@@ -33,7 +43,9 @@ final class UserListCommand implements Runnable {
           user.created().toString(),
           user.rotated().toString(),
           UserCommand.scope(user),
-          UserCommand.expiry(user));
+          UserCommand.expiry(user),
+          Objects.toString(user.madeBy(), "-"),
+          Objects.toString(user.madeBySubject(), "-"));
     }
     return table;
   }

@@ -2,8 +2,9 @@
 import { get, setToken } from "../data/api.js";
 import { connect } from "../data/connection.js";
 import { redraw } from "../data/queries.js";
+import { beginSignIn, ssoState } from "../data/sso.js";
 import { at, box, make } from "../ui/dom.js";
-import { notice, prose, small, soft } from "../ui/widgets.js";
+import { button, notice, prose, small, soft } from "../ui/widgets.js";
 
 let refusal = "";
 
@@ -30,11 +31,24 @@ export const prefixPage = ({ name, prefix }) =>
     soft(`User ${name} may use only volumes that begin with ${prefix}. Sign out, and use a token without a prefix.`),
   );
 
+function singleSignOn() {
+  const { isOffered, isBusy, refusal: reason } = ssoState();
+  const label = isBusy ? "Signing in…" : "Sign in with your company account";
+  return make(
+    "div",
+    { class: "stack", hidden: !isOffered && !reason },
+    isOffered && button(label, beginSignIn, { id: "sso", class: "primary", disabled: isBusy }),
+    reason && make("div", { id: "sso-refusal", role: "alert" }, notice("bad", reason)),
+    isOffered && soft("Or use a token:"),
+  );
+}
+
 export const signInPage = () =>
   make(
     "form",
     { class: "panel sign-in stack", onsubmit },
     make("h1", {}, "Sign in"),
+    singleSignOn(),
     box(
       "field",
       make("label", { for: "token" }, "Token"),

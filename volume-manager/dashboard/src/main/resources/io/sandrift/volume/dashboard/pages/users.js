@@ -3,6 +3,7 @@ import { actionButton } from "../actions/dialog.js";
 import { createUser, deleteUser, quotaOf, ROLES, rotateToken, setQuota } from "../actions/users.js";
 import { read } from "../data/queries.js";
 import { route } from "../data/route.js";
+import { ssoPanels } from "../parts/sso.js";
 import { box } from "../ui/dom.js";
 import { buttonColumn, column, pageOf, pager, searchBox, table } from "../ui/table.js";
 import { badge, empty, facts, moment, pageHead, panel } from "../ui/widgets.js";
@@ -15,6 +16,7 @@ const COLUMNS = [
   column("Created", (user) => moment(user.created), { kind: "wide" }),
   column("Token since", (user) => moment(user.rotated), { kind: "wide" }),
   column("Expires", (user) => (user.expires ? moment(user.expires) : "never"), { kind: "wide" }),
+  column("Made by", (user) => user.madeBy ?? "–", { kind: "wide" }),
   buttonColumn((user) => [
     user.prefix && actionButton(setQuota, user, "quiet"),
     [rotateToken, deleteUser].map((action) => actionButton(action, user.name, "quiet")),
@@ -38,6 +40,7 @@ export function usersPage() {
       }),
       pager(users?.length),
     ),
+    ssoPanels(),
     panel("Roles", null, facts(ROLES)),
   ];
 }

@@ -5,6 +5,7 @@ import { connect, connection, hasRole } from "../data/connection.js";
 import { readMirrorsRarely, siteName } from "../data/mirrors.js";
 import { redraw, troubles } from "../data/queries.js";
 import { route } from "../data/route.js";
+import { endOwnSignIn } from "../data/sso.js";
 import { theme, toggleTheme } from "../ui/colours.js";
 import { at, box, make } from "../ui/dom.js";
 import { count, time } from "../ui/format.js";
@@ -20,7 +21,8 @@ function setMenu(isOpen) {
   redraw();
 }
 
-function signOut() {
+async function signOut() {
+  await endOwnSignIn(connection.me.name);
   setToken(null);
   location.reload();
 }

@@ -7,38 +7,40 @@ import java.time.InstantSource;
 import java.util.Map;
 
 /**
- * Rate-limits failed logins to the admin API, by counting wrong tokens for each source address.
- * After {@link #MAX_FAILURES} within {@link #WINDOW}, the address is blocked until the window ends.
- * If there are too many addresses, the oldest is forgotten. Safe for all threads.
+ * Counts events, such as wrong tokens, for each source address of the admin API. After too many
+ * within {@link #WINDOW}, the address is blocked until the window ends. If there are too many
+ * addresses, the oldest is forgotten. Safe for all threads.
  */
-final class FailedLoginLimiter {
+public final class AddressRateLimiter {
 
-  static final int MAX_FAILURES = 10;
   static final Duration WINDOW = Duration.ofMinutes(1);
   private static final int MAX_ADDRESSES = 1024;
 
   private record Tries(Instant since, int count) {}
 
+  private final int maxEvents;
   private final InstantSource clock;
 
   /** Guarded by this. */
   private final Map<String, Tries> tries = BoundedMaps.map(MAX_ADDRESSES);
 
-  FailedLoginLimiter(InstantSource clock) {
+  public AddressRateLimiter(int maxEvents, InstantSource clock) {
+    this.maxEvents = maxEvents;
     this.clock = clock;
   }
 
-  synchronized void failed(String address) {
+  /**
+   * Counts an event, unless the address is blocked.
+   *
+   * @return how long the address stays blocked; zero if it isn't blocked
+   */
+  public synchronized Duration tryCount(String address) {
     Tries now = current(address);
+    if (now.count() >= maxEvents) {
+      return Duration.between(clock.instant(), now.since().plus(WINDOW));
+    }
     tries.put(address, new Tries(now.since(), now.count() + 1));
-  }
-
-  /** How long this address stays blocked; zero if it isn't blocked. */
-  synchronized Duration blockedFor(String address) {
-    Tries now = current(address);
-    return now.count() < MAX_FAILURES
-        ? Duration.ZERO
-        : Duration.between(clock.instant(), now.since().plus(WINDOW));
+    return Duration.ZERO;
   }
 
   private Tries current(String address) {

@@ -1,0 +1,179 @@
+package io.sandrift.server.admin.sso;
+
+import com.nimbusds.oauth2.sdk.device.DeviceAuthorizationSuccessResponse;
+import com.nimbusds.oauth2.sdk.id.State;
+import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.openid.connect.sdk.Nonce;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.Tokens;
+import io.sandrift.server.admin.sso.SignIn.Flow;
+import io.sandrift.server.iscsi.access.SecretCipher;
+import io.sandrift.volume.api.sso.BrowserLoginView;
+import io.sandrift.volume.api.sso.DeviceLoginView;
+import io.sandrift.volume.api.sso.LoginResultView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The two ways to sign in: the authorization code flow for a browser, and the device flow (RFC
+ * 8628) for a command. Each begins with a {@link Ticket}, and ends with a token. Methods wait for
+ * the provider, and throw a {@link Problem} to refuse. Safe for all threads.
+ */
+final class SignInFlows {
+  static final Duration TICKET_LIFETIME = Duration.ofMinutes(10);
+
+  /** How long a nonce outlasts its ticket, for servers whose clocks are behind. */
+  private static final Duration NONCE_MARGIN = Duration.ofMinutes(10);
+
+  private final SsoTables tables;
+  private final Function<SsoSettings, Provider> providers;
+  private final SecretCipher cipher;
+  private final InstantSource clock;
+
+  SignInFlows(
+      SsoTables tables,
+      Function<SsoSettings, Provider> providers,
+      SecretCipher cipher,
+      InstantSource clock) {
+    this.tables = tables;
+    this.providers = providers;
+    this.cipher = cipher;
+    this.clock = clock;
+  }
+
+  /**
+   * @param address the dashboard's address in the browser
+   */
+  BrowserLoginView beginInBrowser(String address) {
+    SsoSettings settings = settings(Flow.BROWSER);
+    String redirect = Problem.checked(422, () -> Addresses.redirect(address));
+    if (!settings.redirects().contains(redirect)) {
+      throw SignInProblems.refused(
+          "%s isn't among the redirect addresses; open the dashboard at one that 'sandrift sso show' lists, or have an admin add this one"
+              .formatted(redirect));
+    }
+    Ticket ticket =
+        new Ticket(
+            settings.generation(),
+            clock.instant().plus(TICKET_LIFETIME),
+            new Nonce().getValue(),
+            new CodeVerifier().getValue(),
+            new State().getValue(),
+            redirect,
+            "");
+    return new BrowserLoginView(
+        providers.apply(settings).authorizationUrl(ticket).toString(),
+        ticket.seal(cipher, Flow.BROWSER));
+  }
+
+  LoginResultView finishInBrowser(String sealed, String state, String code, String from) {
+    SsoSettings settings = settings(Flow.BROWSER);
+    Ticket ticket = open(sealed, Flow.BROWSER, settings);
+    if (!Tokens.same(Tokens.hash(ticket.state()), Tokens.hash(state))) {
+      throw SignInProblems.refused(
+          "the provider's answer belongs to another sign-in (its state differs); begin it again");
+    }
+    if (code.isBlank()) {
+      throw new Problem(422, "field 'code' is empty");
+    }
+    Person person = providers.apply(settings).redeem(ticket, code);
+    return admit(person, settings, ticket, Flow.BROWSER, from);
+  }
+
+  DeviceLoginView beginOnDevice() {
+    SsoSettings settings = settings(Flow.DEVICE);
+    CodeVerifier verifier = new CodeVerifier();
+    DeviceAuthorizationSuccessResponse begun = providers.apply(settings).beginDeviceFlow(verifier);
+    long seconds = Math.min(begun.getLifetime(), TICKET_LIFETIME.toSeconds());
+    Ticket ticket =
+        new Ticket(
+            settings.generation(),
+            clock.instant().plusSeconds(seconds),
+            new Nonce().getValue(),
+            verifier.getValue(),
+            "",
+            "",
+            begun.getDeviceCode().getValue());
+    return new DeviceLoginView(
+        begun.getVerificationURI().toString(),
+        begun.getUserCode().getValue(),
+        ticket.seal(cipher, Flow.DEVICE),
+        Math.max(1, begun.getInterval()),
+        seconds);
+  }
+
+  LoginResultView pollOnDevice(String sealed, String from) {
+    SsoSettings settings = settings(Flow.DEVICE);
+    Ticket ticket = open(sealed, Flow.DEVICE, settings);
+    Provider.Poll poll = providers.apply(settings).poll(ticket);
+    return poll.person() == null
+        ? new LoginResultView(null, null, poll.slowDown())
+        : admit(poll.person(), settings, ticket, Flow.DEVICE, from);
+  }
+
+  private SsoSettings settings(Flow flow) {
+    SsoSettings settings =
+        tables
+            .settings()
+            .orElseThrow(
+                () ->
+                    new Problem(
+                        409,
+                        "sso-off",
+                        "single sign-on is off; use a token, or have an admin run 'sandrift sso set'"));
+    if (flow == Flow.DEVICE && !settings.deviceFlow()) {
+      throw new Problem(
+          409,
+          "sso-off",
+          "signing in on the command line is switched off; use the dashboard, or a token");
+    }
+    return settings;
+  }
+
+  private Ticket open(String sealed, Flow flow, SsoSettings settings) {
+    Ticket ticket = Ticket.open(sealed, cipher, flow);
+    if (!clock.instant().isBefore(ticket.expires())) {
+      throw SignInProblems.refused("this sign-in wasn't finished in time; begin it again");
+    }
+    if (!ticket.generation().equals(settings.generation())) {
+      throw SignInProblems.refused("the settings of single sign-on have changed; begin again");
+    }
+    return ticket;
+  }
+
+  /** Nothing is stored for a person without a role, since a provider may admit the whole world. */
+  private LoginResultView admit(
+      Person person, SsoSettings settings, Ticket ticket, Flow flow, String from) {
+    RoleMapping mapping = settings.mapping();
+    List<RoleMapping.Rule> matched = mapping.matching(person);
+    Role role =
+        mapping
+            .roleOf(matched)
+            .orElseThrow(() -> SignInProblems.refused(mapping.refusalOf(person)));
+    if (!tables.use(ticket.nonce(), ticket.expires().plus(NONCE_MARGIN))) {
+      throw SignInProblems.refused("this sign-in's nonce has been used already; begin it again");
+    }
+    String token = Tokens.make();
+    Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    SignIn signIn =
+        new SignIn(
+            Tokens.hash(token),
+            settings.generation(),
+            settings.client().issuer(),
+            person.subject(),
+            person.name(),
+            role,
+            matched,
+            flow,
+            from,
+            now,
+            now.plusSeconds(settings.lifetimeSeconds()));
+    tables.add(signIn);
+    return new LoginResultView(signIn.view(), token, false);
+  }
+}

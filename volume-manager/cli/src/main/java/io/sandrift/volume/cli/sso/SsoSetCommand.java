@@ -1,0 +1,180 @@
+package io.sandrift.volume.cli.sso;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.sso.SsoView;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.files.SecretFile;
+import io.sandrift.volume.files.TextFile;
+import io.sandrift.volume.text.Durations;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code sandrift sso set}, which switches single sign-on on, or changes it. */
+@Command(
+    name = "set",
+    description = {
+      "Switch single sign-on on, or change its settings.",
+      "Options that you leave out keep their values. Sign-ins that the new settings don't allow end at once."
+    },
+    footer = {
+      "  sandrift sso set --issuer https://id.example.com/realms/it --client-id sandrift \\",
+      "      --role admin=storage-admins --role viewer=staff",
+      "  sandrift sso set --device-flow off"
+    })
+final class SsoSetCommand implements Runnable {
+
+  private enum Switch {
+    on,
+    off
+  }
+
+  @Option(names = "--issuer", paramLabel = "URL", description = "The provider's issuer, exactly.")
+  private @Nullable String issuer;
+
+  @Option(names = "--client-id", paramLabel = "ID", description = "This cluster's id there.")
+  private @Nullable String clientId;
+
+  @Option(
+      names = "--client-secret-file",
+      paramLabel = "FILE",
+      description =
+          "File with the client's secret, readable only by you. A new issuer or client id needs it again.")
+  private @Nullable Path secretFile;
+
+  @Option(names = "--no-client-secret", description = "Forget the secret, for a public client.")
+  private boolean forgetsSecret;
+
+  @Option(
+      names = "--ca-file",
+      paramLabel = "FILE",
+      description =
+          "Trust the authority in this PEM file instead of the system's. An empty file undoes that.")
+  private @Nullable Path authority;
+
+  @Option(
+      names = "--role",
+      paramLabel = "ROLE=GROUP",
+      description =
+          "Give a role to a group; repeatable. The highest match wins. With --email, it replaces all former rules.")
+  private List<String> groups = new ArrayList<>();
+
+  @Option(
+      names = "--email",
+      paramLabel = "ROLE=ADDRESS",
+      description =
+          "Give a role to a verified e-mail address; repeatable. With --role, it replaces all former rules.")
+  private List<String> emails = new ArrayList<>();
+
+  @Option(
+      names = "--claim",
+      paramLabel = "NAME",
+      description = "The ID token's claim that lists the groups (at first: groups).")
+  private @Nullable String claim;
+
+  @Option(
+      names = "--scope",
+      paramLabel = "NAME",
+      description =
+          "Also request this scope; repeatable. Replaces the former ones, and '' removes them.")
+  private List<String> scopes = new ArrayList<>();
+
+  @Option(
+      names = "--redirect",
+      paramLabel = "URL",
+      description =
+          "An address at which people open the dashboard; repeatable. Replaces the former ones (at first: the running servers' and the shared address).")
+  private List<String> redirects = new ArrayList<>();
+
+  @Option(
+      names = "--device-flow",
+      paramLabel = "on|off",
+      description = "Whether 'sandrift login' works (at first: on). Its codes can be phished.")
+  private @Nullable Switch deviceFlow;
+
+  @Option(
+      names = "--lifetime",
+      paramLabel = "TIME",
+      description = "How long new sign-ins last, from 1m to 7d (at first: 8h).")
+  private @Nullable String lifetime;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    ObjectNode body = body();
+    Answer<SsoView> answer = shared.connect().put(SsoCommand.SSO, body, SsoView.class);
+    shared.print(answer, SsoCommand::table);
+    SsoView.Settings settings = answer.value().settings();
+    if (shared.isTable() && settings != null && (clientId != null || !redirects.isEmpty())) {
+      shared.note(
+          "Register these redirect addresses at the provider: "
+              + String.join(" ", settings.redirects()));
+    }
+  }
+
+  private ObjectNode body() {
+    if (forgetsSecret && secretFile != null) {
+      throw shared.misuse("give either --client-secret-file or --no-client-secret");
+    }
+    ObjectNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("issuer", issuer)
+            .put("clientId", clientId)
+            .put("claim", claim)
+            .put("deviceFlow", deviceFlow == null ? null : (Boolean) (deviceFlow == Switch.on));
+    try {
+      body.put("clientSecret", secretFile == null ? null : SecretFile.newSecret(secretFile))
+          .put("authority", authority == null ? null : TextFile.read(authority));
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+    }
+    if (forgetsSecret) {
+      body.put("clientSecret", "");
+    }
+    if (lifetime != null) {
+      body.put("lifetimeSeconds", seconds(lifetime));
+    }
+    if (!groups.isEmpty() || !emails.isEmpty()) {
+      ArrayNode rules = body.putArray("roles");
+      groups.forEach(text -> addRule(rules, "group", text));
+      emails.forEach(text -> addRule(rules, "email", text));
+    }
+    if (!scopes.isEmpty()) {
+      scopes.stream().filter(scope -> !scope.isEmpty()).forEach(body.putArray("scopes")::add);
+    }
+    if (!redirects.isEmpty()) {
+      redirects.forEach(body.putArray("redirects")::add);
+    }
+    return body.removeNulls();
+  }
+
+  private long seconds(String typed) {
+    try {
+      return Durations.parse(typed).toSeconds();
+    } catch (IllegalArgumentException e) {
+      throw shared.misuse("--lifetime " + e.getMessage());
+    }
+  }
+
+  private void addRule(ArrayNode rules, String field, String text) {
+    String[] parts = text.split("=", 2);
+    if (parts.length < 2) {
+      throw shared.misuse(
+          "'%s' names no role; write --role admin=GROUP, or --email viewer=ADDRESS"
+              .formatted(text));
+    }
+    rules.addObject().put("role", parts[0]).put(field, parts[1]);
+  }
+}
