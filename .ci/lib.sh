@@ -83,6 +83,23 @@ install_programs() {
   from_conda etcd etcd
   from_conda kube-apiserver kubernetes-server
   from_conda kube-controller-manager kubernetes-server
+  provide_keycloak
+}
+
+# The identity provider for the tests of single sign-on. Only Maven Central has it.
+provide_keycloak() {
+  local version=26.7.3
+  local home=$cache/keycloak-$version
+  if [[ ! -e $home/only/kc.sh ]]; then
+    echo "installing Keycloak in $home"
+    mvn --batch-mode --quiet --non-recursive dependency:copy -DoutputDirectory="$cache" \
+      -Dartifact="org.keycloak:keycloak-quarkus-dist:$version:tar.gz"
+    tar -xzf "$cache/keycloak-quarkus-dist-$version.tar.gz" -C "$cache"
+    rm "$cache/keycloak-quarkus-dist-$version.tar.gz"
+    mkdir -p "$home/only"
+    ln -sf ../bin/kc.sh "$home/only/"
+  fi
+  PATH=$home/only:$PATH
 }
 
 # Without micromamba, it takes any version that is on the PATH.

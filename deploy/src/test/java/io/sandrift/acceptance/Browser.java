@@ -90,6 +90,11 @@ public final class Browser implements AutoCloseable {
     call("POST", session + "/url", JSON.createObjectNode().put("url", url));
   }
 
+  /** Deletes the cookies that the current page can see. */
+  public void deleteCookies() throws Exception {
+    call("DELETE", session + "/cookie", null);
+  }
+
   /** Sets the page's width to that of a screen, down to a phone's. */
   public void resize(int width, int height) throws Exception {
     ObjectNode body = JSON.createObjectNode().put("cmd", "Emulation.setDeviceMetricsOverride");

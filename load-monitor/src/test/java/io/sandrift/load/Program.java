@@ -26,6 +26,7 @@ public enum Program {
   GCC(debian("gcc libc6-dev"), "gcc", "echo '#include <stdio.h>' | \"$0\" -E -"),
   IP(debian("iproute2"), "ip"),
   JQ(debian("jq"), "jq"),
+  KEYCLOAK("unpack org.keycloak:keycloak-quarkus-dist from Maven Central", "kc.sh"),
   KUBECTL(debian("kubernetes-client"), "kubectl"),
   KUBERNETES(conda("kubernetes-server"), "kube-apiserver kube-controller-manager"),
   LIBISCSI(debian("libiscsi-bin"), "iscsi-ls iscsi-inq iscsi-perf iscsi-swp iscsi-test-cu"),

@@ -120,7 +120,7 @@ public final class SingleSignOn implements AutoCloseable {
     checked = new Checked(settings.client(), new SsoView.Check(self.value(), now, error));
   }
 
-  private void deleteEnded() {
+  void deleteEnded() {
     try {
       tables.deleteEnded();
     } catch (CatalogException e) {

@@ -1,0 +1,257 @@
+package io.sandrift.server.admin.sso;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
+import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.oauth2.sdk.util.URLUtils;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.sandrift.load.json.Json;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An OpenID Connect provider on loopback, whose answers a test can spoil. It checks the client's
+ * secret, the redirect address and PKCE as a real one does.
+ */
+final class MockProvider implements AutoCloseable {
+  static final String CLIENT = "sandrift";
+  static final String SECRET = "the-client-secret-which-is-long-enough-to-sign-with";
+
+  /** The fields of the description that a test has changed; null removes one. */
+  final ObjectNode description = Json.MAPPER.createObjectNode();
+
+  volatile ECKey key = newKey("first");
+  volatile List<JWK> furtherKeys = List.of();
+  volatile Consumer<JWTClaimsSet.Builder> claims = any -> {};
+  volatile Function<JWTClaimsSet, String> signer = set -> sign(set, key);
+  volatile boolean acceptsCodeTwice;
+  volatile boolean isPublicClient;
+
+  /** The answer to a device code; empty for a token. */
+  volatile String deviceError = "";
+
+  /** Requests wait for this. */
+  volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+
+  private final HttpServer server;
+  private final String issuer;
+  private final Map<String, Map<String, String>> grants = new ConcurrentHashMap<>();
+
+  MockProvider(@Nullable SSLContext tls) throws IOException {
+    InetSocketAddress address = new InetSocketAddress("127.0.0.1", 0);
+    if (tls == null) {
+      server = HttpServer.create(address, 0);
+    } else {
+      HttpsServer secure = HttpsServer.create(address, 0);
+      secure.setHttpsConfigurator(new HttpsConfigurator(tls));
+      server = secure;
+    }
+    issuer =
+        (tls == null ? "http" : "https") + "://127.0.0.1:" + server.getAddress().getPort() + "/it";
+    route("/.well-known/openid-configuration", this::describe);
+    route("/keys", exchange -> answer(exchange, 200, keys()));
+    route("/device", this::beginDevice);
+    route("/token", this::token);
+    server.start();
+  }
+
+  String issuer() {
+    return issuer;
+  }
+
+  /** Lets the person sign in at that URL, and returns the code. */
+  String approve(String url) {
+    String code = "code-" + UUID.randomUUID();
+    grants.put(code, form(URI.create(url).getRawQuery()));
+    return code;
+  }
+
+  static Map<String, String> form(String text) {
+    Map<String, String> fields = new HashMap<>();
+    URLUtils.parseParameters(text).forEach((name, values) -> fields.put(name, values.get(0)));
+    return fields;
+  }
+
+  static ECKey newKey(String id) {
+    try {
+      return new ECKeyGenerator(Curve.P_256).keyID(id).generate();
+    } catch (JOSEException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  static String sign(JWTClaimsSet claims, ECKey key) {
+    return sign(claims, JWSAlgorithm.ES256, key.getKeyID(), () -> new ECDSASigner(key));
+  }
+
+  static String sign(
+      JWTClaimsSet claims, JWSAlgorithm algorithm, String id, Callable<JWSSigner> signer) {
+    try {
+      SignedJWT token = new SignedJWT(new JWSHeader.Builder(algorithm).keyID(id).build(), claims);
+      token.sign(signer.call());
+      return token.serialize();
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  static Date inSeconds(long seconds) {
+    return Date.from(Instant.now().plusSeconds(seconds));
+  }
+
+  private void route(String path, com.sun.net.httpserver.HttpHandler handler) {
+    server.createContext(
+        "/it" + path,
+        exchange -> {
+          gate.join();
+          handler.handle(exchange);
+        });
+  }
+
+  private String keys() {
+    List<JWK> all = new ArrayList<>(furtherKeys);
+    all.add(key.toPublicJWK());
+    return new JWKSet(all).toString(false);
+  }
+
+  private void describe(HttpExchange exchange) throws IOException {
+    ObjectNode all =
+        Json.MAPPER
+            .createObjectNode()
+            .put("issuer", issuer)
+            .put("authorization_endpoint", issuer + "/auth")
+            .put("token_endpoint", issuer + "/token")
+            .put("device_authorization_endpoint", issuer + "/device")
+            .put("jwks_uri", issuer + "/keys");
+    all.putArray("subject_types_supported").add("public");
+    all.setAll(description);
+    answer(exchange, 200, all.removeNulls().toString());
+  }
+
+  private void beginDevice(HttpExchange exchange) throws IOException {
+    String code = "code-" + UUID.randomUUID();
+    grants.put(code, form(new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+    answer(
+        exchange,
+        200,
+        "{\"device_code\":\"%s\",\"user_code\":\"WDJB-MJHT\",\"verification_uri\":\"%s/enter\",\"expires_in\":1800}"
+            .formatted(code, issuer));
+  }
+
+  private void token(HttpExchange exchange) throws IOException {
+    Map<String, String> form = form(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+    String code = form.getOrDefault("code", form.get("device_code"));
+    Map<String, String> grant = grants.get(code);
+    if (!isClient(exchange, form)) {
+      refuse(exchange, 401, "invalid_client", "wrong secret");
+    } else if (form.containsKey("device_code") && !deviceError.isEmpty()) {
+      refuse(exchange, 400, deviceError, "as the test wants");
+    } else if (grant == null || !fits(grant, form)) {
+      refuse(exchange, 400, "invalid_grant", code + " is no code for " + SECRET);
+    } else {
+      if (!acceptsCodeTwice) {
+        grants.remove(code);
+      }
+      ObjectNode tokens =
+          Json.MAPPER
+              .createObjectNode()
+              .put("token_type", "Bearer")
+              .put("access_token", "unused")
+              .put("id_token", signer.apply(claimsFor(grant)));
+      answer(exchange, 200, tokens.removeNulls().toString());
+    }
+  }
+
+  private boolean isClient(HttpExchange exchange, Map<String, String> form) {
+    String header = exchange.getRequestHeaders().getFirst("Authorization");
+    if (isPublicClient) {
+      return header == null && CLIENT.equals(form.get("client_id"));
+    }
+    return description.has("token_endpoint_auth_methods_supported")
+        ? SECRET.equals(form.get("client_secret"))
+        : ("Basic " + Base64.getEncoder().encodeToString((CLIENT + ":" + SECRET).getBytes(UTF_8)))
+            .equals(header);
+  }
+
+  private static boolean fits(Map<String, String> grant, Map<String, String> form) {
+    CodeVerifier verifier = new CodeVerifier(form.get("code_verifier"));
+    return Objects.equals(grant.get("redirect_uri"), form.get("redirect_uri"))
+        && CodeChallenge.compute(CodeChallengeMethod.S256, verifier)
+            .getValue()
+            .equals(grant.get("code_challenge"));
+  }
+
+  private JWTClaimsSet claimsFor(Map<String, String> grant) {
+    JWTClaimsSet.Builder ann =
+        new JWTClaimsSet.Builder()
+            .issuer(issuer)
+            .audience(CLIENT)
+            .subject("ann-1")
+            .issueTime(inSeconds(0))
+            .expirationTime(inSeconds(300))
+            .claim("nonce", grant.get("nonce"))
+            .claim("email", "ann@example.com")
+            .claim("email_verified", true)
+            .claim("groups", List.of("staff", "storage-admins"));
+    claims.accept(ann);
+    return ann.build();
+  }
+
+  private static void refuse(HttpExchange exchange, int status, String error, String description)
+      throws IOException {
+    answer(
+        exchange,
+        status,
+        "{\"error\":\"%s\",\"error_description\":\"%s\"}".formatted(error, description));
+  }
+
+  private static void answer(HttpExchange exchange, int status, String body) throws IOException {
+    try (exchange) {
+      // Saves the delay of a second small segment on a connection that stays open.
+      exchange.getResponseHeaders().add("Connection", "close");
+      exchange.sendResponseHeaders(status, body.getBytes(UTF_8).length);
+      exchange.getResponseBody().write(body.getBytes(UTF_8));
+    }
+  }
+
+  @Override
+  public void close() {
+    gate.complete(null);
+    server.stop(0);
+  }
+}

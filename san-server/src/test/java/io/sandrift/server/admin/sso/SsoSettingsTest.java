@@ -1,0 +1,206 @@
+package io.sandrift.server.admin.sso;
+
+import static io.sandrift.server.admin.sso.SsoServer.ROOT;
+import static io.sandrift.server.admin.sso.SsoServer.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import io.sandrift.server.admin.sso.SignIn.Flow;
+import io.sandrift.server.monitoring.alert.Finding;
+import java.math.BigInteger;
+import java.net.URI;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Date;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The settings of single sign-on, and the checks of the provider that they name. */
+@Tag("long")
+class SsoSettingsTest extends SsoFixture {
+
+  @Test
+  void aClusterWithAnOlderServerRefusesTheSettings() {
+    server.abilities = Set.of("peer-8");
+
+    server.set(server.settings()).assertRefused(409, "upgrade beta first");
+  }
+
+  @Test
+  void theFirstSettingsNeedAnIssuerAClientAndARole() {
+    server.send(ROOT, "DELETE", "/v1/sso", null).succeeded();
+
+    server.set(server.settings().without("roles")).assertRefused(422, "at least one role");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{'roles': []} | 1 to 100 rules",
+        "{'roles': [{'role': 'anyone', 'group': 'a'}]} | none of viewer",
+        "{'roles': [{'role': 'admin'}]} | either a group or an email",
+        "{'roles': [{'role': 'admin', 'email': '*@example.com'}]} | not one e-mail address",
+        "{'lifetimeSeconds': 604801} | 1 minute to 7 days",
+        "{'redirects': ['http://127.0.0.1/x']} | has a path",
+        "{'scopes': ['a b']} | no blank",
+        "{'authority': 'text'} | certificates in PEM"
+      })
+  void aWrongValueIsNamed(String change, String words) {
+    server.set(json(change)).assertRefused(422, words);
+  }
+
+  @Test
+  void anIssuerThatDiffersByASlashIsRefusedWithTheRightOne() {
+    server
+        .set(server.settings().put("issuer", provider.issuer() + "/"))
+        .assertRefused(502, "calls itself " + provider.issuer() + ",");
+    server.signIn(Flow.BROWSER).succeeded();
+  }
+
+  @Test
+  void anIssuerWithAWrongPathIsRefused() {
+    server
+        .set(server.settings().put("issuer", provider.issuer() + "x"))
+        .assertRefused(502, "HTTP 404", "check the issuer");
+  }
+
+  @Test
+  void anotherIssuerGetsNeitherTheSecretNorTheSignIns() throws Exception {
+    String token = server.token();
+    try (MockProvider other = new MockProvider(null)) {
+      JsonNode changed = server.set(json("{}").put("issuer", other.issuer())).succeeded().json();
+
+      assertThat(changed.at("/settings/confidential").asBoolean(true)).isFalse();
+      assertThat(server.whoami(token).status()).isEqualTo(401);
+    }
+  }
+
+  @Test
+  void aFailingProviderRaisesAnAlertUntilItRecovers() {
+    provider.description.putNull("token_endpoint");
+    soon(() -> checked().isPresent());
+    assertThat(checked().orElseThrow().summary()).contains("has no token endpoint");
+
+    provider.description.removeAll();
+
+    soon(() -> checked().isEmpty());
+  }
+
+  private Optional<Finding> checked() {
+    server.sso.checkProvider();
+    return server.sso.finding();
+  }
+
+  @Test
+  void aStoppedProviderIsNamedAndTokensKeepWorking() throws Exception {
+    String token = server.token();
+    provider.close();
+
+    try (SsoServer restarted = another()) {
+      restarted.beginDevice().assertRefused(502, provider.issuer(), "can't be reached");
+      soon(() -> restarted.sso.tokens().ofToken(token).isPresent());
+      soon(() -> restarted.get(ROOT, "/v1/sso").json().path("provider").has("error"));
+    }
+  }
+
+  @Test
+  void aHangingProviderTimesOut() {
+    provider.gate = new CompletableFuture<>();
+    HTTPRequest request =
+        new HTTPRequest(HTTPRequest.Method.GET, URI.create(provider.issuer() + "/keys"));
+
+    assertThatThrownBy(() -> new ProviderHttp(Duration.ofMillis(100)).send(request, ""))
+        .hasMessageContaining("doesn't answer within");
+  }
+
+  @Test
+  void anEndlessAnswerIsCutOff() {
+    provider.description.put("padding", "x".repeat(ProviderHttp.MAX_ANSWER_BYTES));
+
+    server.beginDevice().assertRefused(502, "too long");
+  }
+
+  @Test
+  void aPrivateAuthorityIsTrustedOnlyIfItIsGiven() throws Exception {
+    Identity identity = Identity.make();
+    try (MockProvider secure = new MockProvider(identity.tls())) {
+      ObjectNode settings = server.settings().put("issuer", secure.issuer());
+
+      server.set(settings).assertRefused(502, "isn't trusted", "--ca-file");
+      server.set(settings.put("authority", identity.pem())).succeeded();
+      server.signIn(Flow.DEVICE).succeeded();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"authorization_endpoint", "token_endpoint", "jwks_uri"})
+  void aProviderWithTlsMayNameNoEndpointWithout(String endpoint) throws Exception {
+    Identity identity = Identity.make();
+    try (MockProvider secure = new MockProvider(identity.tls())) {
+      secure.description.put(endpoint, provider.issuer() + "/keys");
+
+      server
+          .set(server.settings().put("issuer", secure.issuer()).put("authority", identity.pem()))
+          .assertRefused(502, "has no TLS");
+    }
+  }
+
+  /** A self-signed certificate for 127.0.0.1. */
+  private record Identity(SSLContext tls, String pem) {
+    static Identity make() throws Exception {
+      KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
+      X500Principal name = new X500Principal("CN=Provider");
+      Certificate certificate =
+          new JcaX509CertificateConverter()
+              .getCertificate(
+                  new JcaX509v3CertificateBuilder(
+                          name,
+                          BigInteger.ONE,
+                          new Date(0),
+                          MockProvider.inSeconds(3600),
+                          name,
+                          keys.getPublic())
+                      .addExtension(
+                          Extension.subjectAlternativeName,
+                          false,
+                          new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")))
+                      .build(
+                          new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())));
+      KeyStore store = KeyStore.getInstance("JKS");
+      store.load(null, null);
+      store.setKeyEntry("key", keys.getPrivate(), new char[0], new Certificate[] {certificate});
+      KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
+      managers.init(store, new char[0]);
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(managers.getKeyManagers(), null, null);
+      return new Identity(
+          tls,
+          "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+              .formatted(Base64.getMimeEncoder().encodeToString(certificate.getEncoded())));
+    }
+  }
+}
