@@ -86,7 +86,8 @@ class AuditIT {
 
     for (var path : api.path("paths").properties()) {
       for (String method : List.of("post", "put", "patch", "delete")) {
-        if (path.getValue().has(method)) {
+        // The steps of a sign-in have no user yet; only their result is audited.
+ if (path.getValue().has(method) && !path.getKey().startsWith("/v1/login/")) {
           Request request = new Request(api, method, path.getKey());
           JsonNode entry = request.send(token);
           String route = method + " " + path.getKey();

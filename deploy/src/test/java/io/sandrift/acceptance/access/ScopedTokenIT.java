@@ -69,7 +69,7 @@ class ScopedTokenIT {
       }
     }
     assertThat(answered)
-        .filteredOn(route -> !route.matches("GET (/health.*|/v1|/v1/openapi.json)"))
+        .filteredOn(route -> !route.matches("GET (/health.*|/v1|/v1/openapi.json)|\\w+ /v1/login/.*"))
         .containsExactlyInAnyOrder(
             "GET /v1/whoami",
             "GET /v1/quota",

@@ -102,7 +102,6 @@ class KeycloakIT {
     Path token =
         secretFile(
             "of-tab", browser.script("return sessionStorage.getItem('sandrift.token')").asText());
-    browser.screenshot(Path.of("/tmp/help-g/users.png"));
     browser.click(".account .row button:last-child");
     dashboard.awaitCount("#sso", 1);
     assertThat(run(token, 6, "volume list")).contains("run 'sandrift login'");
@@ -116,7 +115,6 @@ class KeycloakIT {
     enterPassword("eve");
 
     dashboard.awaitText("#sso-refusal", "the ID token has no claim 'groups'");
-    browser.screenshot(Path.of("/tmp/help-g/refused.png"));
   }
 
   @Test
@@ -283,7 +281,7 @@ class KeycloakIT {
       SECRETS.add(shown.group(2));
       leaveKeycloak();
       browser.go(shown.group(1));
-      browser.choose("device-user-code", shown.group(2));
+      browser.choose("device_user_code", shown.group(2));
       browser.click("form [type=submit]");
       enterPassword(user);
       browser.click("[name=accept]");

@@ -161,7 +161,7 @@ class SignInEndTest extends SsoFixture {
   }
 
   @Test
-  @AtLimit("Sign-ins")
+  @AtLimit("sign-ins")
   void aFullTableRefusesSignInsButNoUser() {
     SsoTables tables = (SsoTables) server.sso.tokens();
     SignIn first = tables.signInOf(server.token()).orElseThrow();
