@@ -1,9 +1,21 @@
 package io.sandrift.acceptance.sso;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Ports;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.files.DurableFiles;
+import io.sandrift.volume.files.LocalServer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code login} and {@code logout} do with the usual token file, in a home of the test's. */
 @Tag("long")
