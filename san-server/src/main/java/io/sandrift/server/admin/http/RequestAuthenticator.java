@@ -42,6 +42,9 @@ public final class RequestAuthenticator {
    */
   private record Listener(String user, String token) {}
 
+  /** The holder of a token, and its end if it has one. Both come from one lookup. */
+  private record Known(Caller caller, @Nullable Instant expires) {}
+
   private final InetAddress listening;
   private final boolean asksForToken;
   private final Users users;
@@ -131,8 +134,8 @@ public final class RequestAuthenticator {
     }
     // A valid token is accepted even from a blocked address: many hosts may share an
     // address, and a token is too long to guess.
-    Caller caller = known(token.get(), address);
-    if (caller == null) {
+    Known known = known(token.get(), address).orElse(null);
+    if (known == null) {
       boolean isOfHost = token.get().startsWith(Tokens.HOST_PREFIX);
       Optional<String> host =
           token.get().startsWith(rule.hosts().prefix())
@@ -147,7 +150,6 @@ public final class RequestAuthenticator {
         throw new Problem(
             429, "too many wrong tokens came from " + address + "; repeat in " + blocked + " s");
       }
-
       context.header("WWW-Authenticate", INVALID_TOKEN);
       throw isOfHost
           ? Problem.ofHostToken()
@@ -159,8 +161,9 @@ public final class RequestAuthenticator {
                       ? ". If your sign-in has expired or was ended, run 'sandrift login'"
                       : ""));
     }
-    Instant expires = expiry(token.get()).orElse(Instant.MAX);
-    if (!clock.instant().isBefore(expires)) {
+    Caller caller = known.caller();
+    Instant expires = known.expires();
+    if (expires != null && !clock.instant().isBefore(expires)) {
       context.header("WWW-Authenticate", INVALID_TOKEN);
       throw new Problem(
           401,
@@ -193,9 +196,10 @@ public final class RequestAuthenticator {
   Caller refusedCaller(Context context) {
     Caller unauthenticated = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
     try {
-      Optional<String> token = token(context);
-      Caller user = token.isEmpty() ? null : known(token.get(), unauthenticated.address());
-      return user == null ? unauthenticated : user;
+      return token(context)
+          .flatMap(token -> known(token, unauthenticated.address()))
+          .map(Known::caller)
+          .orElse(unauthenticated);
     } catch (Problem malformed) {
       return unauthenticated;
     }
@@ -220,44 +224,41 @@ public final class RequestAuthenticator {
     streams.put(stream, new Listener(caller.identity(), token(context).orElse("")));
     stream.onEnd(() -> streams.remove(stream));
     token(context)
-        .flatMap(this::expiry)
+        .flatMap(token -> known(token, ""))
+        .map(Known::expires)
         .ifPresent(end -> stream.closeAfter(Duration.between(clock.instant(), end)));
     // The token may have ended between the request and now.
     closeStreams();
   }
 
-  private Optional<Instant> expiry(String token) {
-    return users
-        .ofToken(token)
-        .map(User::expires)
-        .or(() -> signIns.ofToken(token).map(SignInTokens.Holder::expires));
-  }
-
   private void closeStreams() {
     streams.forEach(
         (stream, listener) -> {
-          if (!listener.token().isEmpty() && known(listener.token(), "") == null) {
+          if (!listener.token().isEmpty() && known(listener.token(), "").isEmpty()) {
             stream.close();
           }
         });
   }
 
-  private @Nullable Caller known(String token, String address) {
+  private Optional<Known> known(String token, String address) {
     if (firstTokenHash != null && Tokens.same(firstTokenHash, Tokens.hash(token))) {
-      return new Caller("token-file", Role.ADMIN, address);
+      return Optional.of(new Known(new Caller("token-file", Role.ADMIN, address), null));
     }
     return users
         .ofToken(token)
-        .map(user -> new Caller(user.name(), user.role(), address, user.scope(), null))
-        .or(
-            () ->
-                signIns
-                    .ofToken(token)
-                    .map(
-                        person ->
-                            new Caller(
-                                person.name(), person.role(), address, null, person.subject())))
-        .orElse(null);
+        .map(user -> known(user, address))
+        .or(() -> signIns.ofToken(token).map(person -> known(person, address)));
+  }
+
+  private static Known known(User user, String address) {
+    return new Known(
+        new Caller(user.name(), user.role(), address, user.scope(), null), user.expires());
+  }
+
+  private static Known known(SignInTokens.Holder person, String address) {
+    return new Known(
+        new Caller(person.name(), person.role(), address, null, person.subject()),
+        person.expires());
   }
 
   static Optional<String> token(Context context) {

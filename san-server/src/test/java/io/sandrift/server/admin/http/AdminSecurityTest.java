@@ -162,6 +162,15 @@ class AdminSecurityTest {
   }
 
   @Test
+  void anExpiredTokenIsRefusedWhileItIsBeingDeleted() throws Exception {
+    String token = expiring(60);
+    now = NOW.plusSeconds(100);
+    users.afterLookup = () -> users.remove("ann");
+
+    assertThat(send("GET", "/look", token, null).statusCode()).isEqualTo(401);
+  }
+
+  @Test
   void aNewTokenLastsAsLongAsTheOldOne() throws Exception {
     expiring(60);
     now = NOW.plusSeconds(100);

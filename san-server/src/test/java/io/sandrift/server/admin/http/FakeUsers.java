@@ -11,6 +11,9 @@ import java.util.function.UnaryOperator;
 /** Users in memory. */
 final class FakeUsers implements Users {
 
+  /** Runs after each search for a token. */
+  volatile Runnable afterLookup = () -> {};
+
   private final Map<String, User> users = new ConcurrentSkipListMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -21,9 +24,12 @@ final class FakeUsers implements Users {
 
   @Override
   public Optional<User> ofToken(String token) {
-    return users.values().stream()
-        .filter(user -> user.tokenHash().equals(Tokens.hash(token)))
-        .findFirst();
+    Optional<User> found =
+        users.values().stream()
+            .filter(user -> user.tokenHash().equals(Tokens.hash(token)))
+            .findFirst();
+    afterLookup.run();
+    return found;
   }
 
   @Override
