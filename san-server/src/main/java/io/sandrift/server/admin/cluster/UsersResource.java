@@ -95,7 +95,7 @@ public final class UsersResource implements AdminResource {
               now,
               scope(body),
               lifetime(body).filter(time -> !time.isZero()).map(now::plus).orElse(null),
-              User.Maker.of(exchange.caller()));
+              maker(exchange));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
@@ -175,19 +175,31 @@ public final class UsersResource implements AdminResource {
     User user = find(exchange);
     String token = Tokens.make();
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    User.Maker maker = maker(exchange);
     User changed =
         users
             .update(
                 user.name(),
                 former ->
                     former.withToken(
-                        Tokens.hash(token),
-                        now,
-                        lifetime.orElse(former.lifetime()),
-                        User.Maker.of(exchange.caller())))
+                        Tokens.hash(token), now, lifetime.orElse(former.lifetime()), maker))
             .orElseThrow(() -> missing(user.name()));
     exchange.secret();
     exchange.answer(new UserTokenView(view(changed), token));
+  }
+
+  /**
+   * If a signed-in person has made the caller's own token, that person counts as the maker.
+   * Otherwise they could hide a token by rotating it with itself, or by making a second one with
+   * it.
+   */
+  private User.Maker maker(Exchange exchange) {
+    Caller caller = exchange.caller();
+    return users
+        .ofToken(exchange.token())
+        .map(User::madeBy)
+        .filter(maker -> maker.subject() != null)
+        .orElseGet(() -> new User.Maker(caller.name(), caller.subject()));
   }
 
   private User find(Exchange exchange) {

@@ -28,12 +28,8 @@ public record User(
     @Nullable Instant expires,
     @Nullable Maker madeBy) {
 
-  /** The {@link Caller} who made a token, and so has seen it. */
-  public record Maker(String name, @Nullable String subject) {
-    public static Maker of(Caller caller) {
-      return new Maker(caller.name(), caller.subject());
-    }
-  }
+  /** The {@link Caller} who made a token, or the signed-in person who made that caller's token. */
+  public record Maker(String name, @Nullable String subject) {}
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._@+-]{0,61}[a-z0-9])?");
 

@@ -202,6 +202,42 @@ class SignInEndTest extends SsoFixture {
         .doesNotContain("ann");
   }
 
+  @Test
+  void aPersonCannotHideATokenByRotatingItWithItself() {
+    String own = makeAdmin(server.token(), "ci");
+
+    server.send(own, "POST", "/v1/users/ci/token", null).succeeded();
+
+    assertThat(makers()).containsExactly("sso:ann@example.com");
+  }
+
+  @Test
+  void aPersonCannotHideATokenBehindADeletedUser() {
+    makeAdmin(makeAdmin(server.token(), "first"), "second");
+
+    server.send(ROOT, "DELETE", "/v1/users/first", null).succeeded();
+
+    assertThat(makers()).containsExactly("sso:ann@example.com");
+  }
+
+  @Test
+  void aUserWhomNoSignedInPersonHasMadeIsItselfTheMaker() {
+    makeAdmin(makeAdmin(ROOT, "first"), "second");
+
+    assertThat(makers()).containsExactly("token-file", "first");
+  }
+
+  private String makeAdmin(String token, String name) {
+    return server
+        .send(token, "POST", "/v1/users", json("{'role': 'admin'}").put("name", name))
+        .succeeded()
+        .text("token");
+  }
+
+  private List<String> makers() {
+    return server.get(ROOT, "/v1/users").json().findValuesAsText("madeBy");
+  }
+
   private void assertEnded(String token) {
     server.whoami(token).assertRefused(401, "'sandrift login'");
   }
