@@ -88,6 +88,9 @@ record AuditEntry(
             .put("request", ControlCharacters.escapeLine(request))
             .put("body", ControlCharacters.escapeLine(body))
             .put("detail", ControlCharacters.escapeLine(detail));
+    if (caller.subject() != null) {
+      view.put("subject", caller.subject());
+    }
     volumes.forEach(view.putArray("volumes")::add);
     return changes == null ? view : view.set("changes", changes);
   }

@@ -148,6 +148,7 @@ final class LoginResource implements AdminResource {
           AuditJson.event(
                   AuditKind.CHANGE, signIn.created(), self.value(), "sign-in", signIn.id(), summary)
               .put("user", signIn.name())
+              .put("subject", signIn.subject())
               .put("role", signIn.role())
               .put("from", signIn.from())
               .put("trace", exchange.trace().toString())

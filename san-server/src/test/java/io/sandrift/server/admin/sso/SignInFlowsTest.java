@@ -266,6 +266,31 @@ class SignInFlowsTest extends SsoFixture {
   }
 
   @Test
+  void theAuditLogTellsTwoPeopleOfOneNameApart() {
+    String ann = server.token();
+    provider.claims =
+        claims ->
+            claims
+                .subject("mallory-1")
+                .claim("email_verified", false)
+                .claim("preferred_username", "ann@example.com");
+    String namesake = server.token();
+
+    server.send(ann, "POST", "/v1/users", json("{'name': 'a', 'role': 'viewer'}")).succeeded();
+    server.send(namesake, "DELETE", "/v1/users/a", null).succeeded();
+
+    assertThat(server.audited(AuditKind.CHANGE))
+        .filteredOn(entry -> entry.path("user").asText().equals("sso:ann@example.com"))
+        .extracting(
+            entry -> entry.path("action").asText() + " by " + entry.path("subject").asText())
+        .containsExactlyInAnyOrder(
+            "sign-in by ann-1",
+            "sign-in by mallory-1",
+            "POST /v1/users by ann-1",
+            "DELETE /v1/users/{user} by mallory-1");
+  }
+
+  @Test
   void noSecretReachesTheAuditLogOrAnError() {
     JsonNode request = server.approved();
     String token = server.finish(request).text("token");
