@@ -186,13 +186,14 @@ final class Provider {
 
   private JWKSet keys() {
     URI url = safe("list of signing keys", metadata.getJWKSetURI());
+    String body = get(url);
     try {
-      JWKSet keys = JWKSet.parse(get(url)).toPublicJWKSet();
+      JWKSet keys = JWKSet.parse(body).toPublicJWKSet();
       if (!keys.isEmpty()) {
         return keys;
       }
-    } catch (java.text.ParseException e) {
-      // Reported below.
+    } catch (java.text.ParseException | RuntimeException e) {
+      // Reported below. The parser throws unchecked exceptions for a null in place of an object.
     }
     throw SignInProblems.ofProvider(url + " has no readable signing key; check the provider");
   }

@@ -2,17 +2,26 @@ package io.sandrift.server.admin.sso;
 
 import static io.sandrift.server.admin.sso.MockProvider.inSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
+import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
+import com.nimbusds.jwt.SignedJWT;
 import io.sandrift.server.admin.sso.SignIn.Flow;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +30,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each ID token here has one flaw, so each check of an ID token has a test that only it passes. */
 class IdTokenTest extends SsoFixture {
+
+  private static final OctetSequenceKey SHARED_KEY =
+      new OctetSequenceKey.Builder(MockProvider.SECRET.getBytes(StandardCharsets.UTF_8))
+          .keyID("shared")
+          .build();
 
   private static Arguments flaw(String words, Consumer<JWTClaimsSet.Builder> change) {
     return Arguments.of(words, change);
@@ -40,6 +54,7 @@ class IdTokenTest extends SsoFixture {
         flaw("Missing JWT issue time", claims -> claims.issueTime(null)),
         flaw("isn't valid before", claims -> claims.notBeforeTime(inSeconds(180))),
         flaw("Missing JWT subject", claims -> claims.subject(null)),
+        flaw("subject", claims -> claims.subject("")),
         flaw("its subject", claims -> claims.subject("ann\nroot")),
         flaw("its subject", claims -> claims.subject("a".repeat(256))));
   }
@@ -82,13 +97,49 @@ class IdTokenTest extends SsoFixture {
 
   @Test
   void aSignatureWithASharedSecretIsRefusedEvenIfTheProviderPublishesIt() {
-    byte[] secret = MockProvider.SECRET.getBytes(StandardCharsets.UTF_8);
-    provider.furtherKeys = List.of(new OctetSequenceKey.Builder(secret).keyID("shared").build());
-    provider.signer =
-        claims ->
-            MockProvider.sign(claims, JWSAlgorithm.HS256, "shared", () -> new MACSigner(secret));
+    provider.furtherKeys = List.of(SHARED_KEY);
+    provider.signer = IdTokenTest::signWithSharedKey;
 
     assertRefusedInBothFlows("Another algorithm expected");
+  }
+
+  /**
+   * A sign-in drops such a key earlier, so only a direct call reaches the check of the algorithm.
+   */
+  @Test
+  void anAlgorithmWithASharedSecretIsRefusedEvenIfItsKeyIsKnown() throws Exception {
+    JWT token = SignedJWT.parse(signWithSharedKey(provider.claimsFor(Map.of())));
+    SsoSettings.Client client =
+        new SsoSettings.Client(provider.issuer(), MockProvider.CLIENT, "", "");
+
+    assertThatThrownBy(() -> IdTokenCheck.validate(token, client, new JWKSet(SHARED_KEY), null))
+        .hasMessageContaining("Another algorithm expected");
+  }
+
+  @Test
+  void aSharedSecretDoesNotCountAsASigningKey() {
+    provider.answers.put("/keys", new JWKSet(SHARED_KEY).toString(false));
+
+    server.signIn(Flow.BROWSER).assertRefused(502, "no readable signing key");
+  }
+
+  @Test
+  void aKeyForEncryptionCannotSign() {
+    ECKey key = new ECKey.Builder(MockProvider.newKey("other")).keyUse(KeyUse.ENCRYPTION).build();
+    provider.furtherKeys = List.of(key.toPublicJWK());
+    provider.signer = claims -> MockProvider.sign(claims, key);
+
+    assertRefusedInBothFlows("no matching key");
+  }
+
+  @Test
+  void aTokenOfAnotherTypeIsRefused() {
+    JWSHeader header =
+        new JWSHeader.Builder(JWSAlgorithm.ES256).type(new JOSEObjectType("logout+jwt")).build();
+    provider.signer =
+        claims -> MockProvider.sign(claims, header, () -> new ECDSASigner(provider.key));
+
+    assertRefusedInBothFlows("logout+jwt");
   }
 
   @Test
@@ -132,6 +183,11 @@ class IdTokenTest extends SsoFixture {
     provider.signer = claims -> null;
 
     server.signIn(Flow.DEVICE).assertRefused(502, "no readable ID token", "openid");
+  }
+
+  private static String signWithSharedKey(JWTClaimsSet claims) {
+    JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("shared").build();
+    return MockProvider.sign(claims, header, () -> new MACSigner(SHARED_KEY));
   }
 
   private void assertRefusedInBothFlows(String words) {

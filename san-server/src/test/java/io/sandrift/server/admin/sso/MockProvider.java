@@ -55,6 +55,9 @@ final class MockProvider implements AutoCloseable {
   /** The fields of the description that a test has changed; null removes one. */
   final ObjectNode description = Json.MAPPER.createObjectNode();
 
+  /** The bodies that replace the usual answers, by path. */
+  final Map<String, String> answers = new ConcurrentHashMap<>();
+
   volatile ECKey key = newKey("first");
   volatile List<JWK> furtherKeys = List.of();
   volatile Consumer<JWTClaimsSet.Builder> claims = any -> {};
@@ -116,13 +119,13 @@ final class MockProvider implements AutoCloseable {
   }
 
   static String sign(JWTClaimsSet claims, ECKey key) {
-    return sign(claims, JWSAlgorithm.ES256, key.getKeyID(), () -> new ECDSASigner(key));
+    JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build();
+    return sign(claims, header, () -> new ECDSASigner(key));
   }
 
-  static String sign(
-      JWTClaimsSet claims, JWSAlgorithm algorithm, String id, Callable<JWSSigner> signer) {
+  static String sign(JWTClaimsSet claims, JWSHeader header, Callable<JWSSigner> signer) {
     try {
-      SignedJWT token = new SignedJWT(new JWSHeader.Builder(algorithm).keyID(id).build(), claims);
+      SignedJWT token = new SignedJWT(header, claims);
       token.sign(signer.call());
       return token.serialize();
     } catch (Exception e) {
@@ -139,7 +142,12 @@ final class MockProvider implements AutoCloseable {
         "/it" + path,
         exchange -> {
           gate.join();
-          handler.handle(exchange);
+          String body = answers.get(path);
+          if (body == null) {
+            handler.handle(exchange);
+          } else {
+            answer(exchange, 200, body);
+          }
         });
   }
 
@@ -216,7 +224,7 @@ final class MockProvider implements AutoCloseable {
             .equals(grant.get("code_challenge"));
   }
 
-  private JWTClaimsSet claimsFor(Map<String, String> grant) {
+  JWTClaimsSet claimsFor(Map<String, String> grant) {
     JWTClaimsSet.Builder ann =
         new JWTClaimsSet.Builder()
             .issuer(issuer)

@@ -19,6 +19,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -135,6 +136,28 @@ class SsoSettingsTest extends SsoFixture {
 
     assertThatThrownBy(() -> new ProviderHttp(Duration.ofMillis(100)).send(request, ""))
         .hasMessageContaining("doesn't answer within");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/.well-known/openid-configuration", "/keys", "/device", "/token"})
+  void anAnswerThatMakesNoSenseIsBlamedOnTheProvider(String path) {
+    for (String body :
+        List.of(
+            "",
+            "null",
+            "[]",
+            "{}",
+            "<html>",
+            "{\"keys\": [null]}",
+            "{\"keys\": [{\"kty\": \"RSA\", \"n\": null}]}",
+            "{\"issuer\": \"\"}")) {
+      provider.answers.put(path, body);
+
+      SsoServer.Reply begun = server.beginDevice();
+      SsoServer.Reply last = begun.status() == 200 ? server.poll(begun.text("ticket")) : begun;
+
+      assertThat(last.status()).as(body).isEqualTo(502);
+    }
   }
 
   @Test
