@@ -52,6 +52,7 @@ class AuditIT {
       Set.of(
           """
           disks:name ensemble:name notifications:from notifications:name recovery:from users:name
+          sso:claim sso:clientId sso:clientSecret sso:ids sso:issuer sso:redirects sso:scopes
           accessKeyId add alert asOf authority backup burst cacheMode channel diskClass
           encryptionSecret endpoint every fingerprint host id immutableFor initiator initiators
           isOff label locality network password paths policy preferred prefix reason region remove
@@ -87,7 +88,7 @@ class AuditIT {
     for (var path : api.path("paths").properties()) {
       for (String method : List.of("post", "put", "patch", "delete")) {
         // The steps of a sign-in have no user yet; only their result is audited.
- if (path.getValue().has(method) && !path.getKey().startsWith("/v1/login/")) {
+        if (path.getValue().has(method) && !path.getKey().startsWith("/v1/login/")) {
           Request request = new Request(api, method, path.getKey());
           JsonNode entry = request.send(token);
           String route = method + " " + path.getKey();

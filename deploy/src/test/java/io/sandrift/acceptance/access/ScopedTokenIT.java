@@ -69,7 +69,8 @@ class ScopedTokenIT {
       }
     }
     assertThat(answered)
-        .filteredOn(route -> !route.matches("GET (/health.*|/v1|/v1/openapi.json)|\\w+ /v1/login/.*"))
+        .filteredOn(
+            route -> !route.matches("GET (/health.*|/v1|/v1/openapi.json)|\\w+ /v1/login/.*"))
         .containsExactlyInAnyOrder(
             "GET /v1/whoami",
             "GET /v1/quota",
