@@ -2,6 +2,7 @@ package io.sandrift.acceptance.sso;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RunningCluster;
@@ -115,6 +116,9 @@ class KeycloakIT {
     enterPassword("eve");
 
     dashboard.awaitText("#sso-refusal", "the ID token has no claim 'groups'");
+    Awaitility.await()
+        .atMost(SOON)
+        .until(() -> run(rootToken, 0, "audit --kind login -o json").contains("no claim 'groups'"));
   }
 
   @Test
@@ -188,6 +192,40 @@ class KeycloakIT {
 
   @Test
   @Order(8)
+  void aTabRefusesAnAnswerThatItDidNotAskFor() throws Exception {
+    leaveKeycloak();
+
+    browser.go("http://" + admin() + "/?code=planted-code&state=planted");
+
+    dashboard.awaitText("#sso-refusal", "wasn't begun in this tab");
+  }
+
+  @Test
+  @Order(9)
+  void aVerifiedAddressGivesARoleToAPersonWithoutGroups() throws Exception {
+    run(
+        rootToken,
+        0,
+        "sso set --role viewer=staff --email operator=Eve@example.com --scope phone --lifetime 2h");
+
+    assertThat(login("eve", files.resolve("eve"))).contains("sso:eve@example.com (operator)");
+    JsonNode settings =
+        Json.MAPPER.readTree(run(rootToken, 0, "sso show -o json")).path("settings");
+    assertThat(settings.path("lifetimeSeconds").asLong()).isEqualTo(7200);
+    assertThat(settings.path("scopes").toString()).isEqualTo("[\"phone\"]");
+  }
+
+  @Test
+  @Order(10)
+  void theCommandLineCanBeSwitchedOffAndOnAgain() throws Exception {
+    run(rootToken, 0, "sso set --device-flow off");
+
+    assertThat(run(files.resolve("none"), 4, "login")).contains("switched off");
+    assertThat(run(rootToken, 0, "sso set --device-flow on")).containsPattern("Command line +on");
+  }
+
+  @Test
+  @Order(11)
   void withoutTheProviderOnlyNewSignInsFailAndAnAlertOpens() throws Exception {
     Path token = files.resolve("bob");
     login("bob", token);
@@ -207,7 +245,7 @@ class KeycloakIT {
   }
 
   @Test
-  @Order(9)
+  @Order(12)
   void noSecretIsInALogOrASupportBundle() throws Exception {
     StringBuilder all =
         new StringBuilder(run(rootToken, 0, "audit --kind all --limit 1000 -o json"));

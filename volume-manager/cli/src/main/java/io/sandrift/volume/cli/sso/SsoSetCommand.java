@@ -66,14 +66,14 @@ final class SsoSetCommand implements Runnable {
       names = "--role",
       paramLabel = "ROLE=GROUP",
       description =
-          "Give a role to a group; repeatable. The highest match wins. With --email, it replaces all former rules.")
+          "Give a role to a group; repeatable. The highest match wins. Replaces all former rules, including those of --email.")
   private List<String> groups = new ArrayList<>();
 
   @Option(
       names = "--email",
       paramLabel = "ROLE=ADDRESS",
       description =
-          "Give a role to a verified e-mail address; repeatable. With --role, it replaces all former rules.")
+          "Give a role to a verified e-mail address; repeatable. Replaces all former rules, including those of --role.")
   private List<String> emails = new ArrayList<>();
 
   @Option(
