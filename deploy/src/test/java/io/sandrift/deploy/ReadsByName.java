@@ -65,8 +65,6 @@ final class ReadsByName {
           "volume.cli.access.AttachmentListCommand",
           "volume.cli.access.AttachmentTokenCommand",
           "volume.cli.access.DisconnectOption",
-          "volume.cli.access.UserCommand",
-          "volume.cli.access.UserListCommand",
           "volume.cli.notify.SilenceListCommand",
           "volume.cli.session.PolicyListCommand",
           "volume.cli.session.PolicySetCommand",

@@ -4,6 +4,7 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.admin.http.RequestAuthenticator;
+import io.sandrift.server.admin.http.SignInTokens;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.admin.http.connection.RequestLimits;
 import io.sandrift.server.monitoring.audit.AuditTrail;
@@ -103,6 +104,7 @@ final class AdminSetup {
       AuditLog audit,
       String serverId,
       Users users,
+      SignInTokens signIns,
       List<AdminResource> resources)
       throws SetupException {
     String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
@@ -111,6 +113,7 @@ final class AdminSetup {
             address.getAddress(),
             settings.get(ServerSettings.ADMIN_REQUIRE_TOKEN),
             users,
+            signIns,
             tokenFile.isEmpty() ? null : token(tokenFile),
             InstantSource.system());
     RequestLimits limits =

@@ -1,12 +1,10 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Page;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -14,11 +12,18 @@ import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.users.CallerView;
+import io.sandrift.volume.api.users.UserList;
+import io.sandrift.volume.api.users.UserTokenView;
+import io.sandrift.volume.api.users.UserView;
+import io.sandrift.volume.listing.Order;
+import io.sandrift.volume.listing.Slice;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -55,18 +60,24 @@ public final class UsersResource implements AdminResource {
 
   static void whoami(Exchange exchange) {
     Caller caller = exchange.caller();
+    Scope scope = caller.scope();
     exchange.answer(
-        withScope(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("name", caller.name())
-                .put("role", caller.role().toString()),
-            caller.scope()));
+        new CallerView(
+            caller.name(),
+            caller.role().toString(),
+            scope == null ? null : scope.prefix(),
+            scope == null ? null : scope.quotaBytes()));
   }
 
   private void list(Exchange exchange) {
+    Page page = exchange.page();
+    List<User> all = users.list();
+    Slice<User> slice = Order.byKey(User::name, false).slice(all, page.after(), 0, page.limit());
     exchange.answer(
-        exchange.page().of("users", users.list(), User::name, user -> (JsonNode) view(user)));
+        new UserList(
+            slice.elements().stream().map(UsersResource::view).toList(),
+            all.size(),
+            slice.next().isEmpty() ? null : slice.next()));
   }
 
   private void create(Exchange exchange) {
@@ -78,12 +89,13 @@ public final class UsersResource implements AdminResource {
       user =
           new User(
               body.text("name"),
-              role(body.text("role")),
+              Role.ofUser(body.text("role")),
               Tokens.hash(token),
               now,
               now,
               scope(body),
-              lifetime(body).filter(time -> !time.isZero()).map(now::plus).orElse(null));
+              lifetime(body).filter(time -> !time.isZero()).map(now::plus).orElse(null),
+              maker(exchange));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
@@ -96,7 +108,7 @@ public final class UsersResource implements AdminResource {
               + "' already, and the token can't be shown again; rotate it for a new one");
     }
     exchange.secret();
-    exchange.created("/v1/users/" + user.name(), view(user).put("token", token));
+    exchange.created("/v1/users/" + user.name(), new UserTokenView(view(user), token));
   }
 
   private Optional<Duration> lifetime(RequestBody body) {
@@ -145,7 +157,7 @@ public final class UsersResource implements AdminResource {
         users
             .update(user.name(), now -> now.withQuota(bytes))
             .orElseThrow(() -> missing(user.name()));
-    exchange.changed(view(user), view(changed));
+    exchange.changed(AnswerJson.write(view(user)), AnswerJson.write(view(changed)));
     exchange.answer(view(changed));
   }
 
@@ -163,15 +175,31 @@ public final class UsersResource implements AdminResource {
     User user = find(exchange);
     String token = Tokens.make();
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    User.Maker maker = maker(exchange);
     User changed =
         users
             .update(
                 user.name(),
                 former ->
-                    former.withToken(Tokens.hash(token), now, lifetime.orElse(former.lifetime())))
+                    former.withToken(
+                        Tokens.hash(token), now, lifetime.orElse(former.lifetime()), maker))
             .orElseThrow(() -> missing(user.name()));
     exchange.secret();
-    exchange.answer(view(changed).put("token", token));
+    exchange.answer(new UserTokenView(view(changed), token));
+  }
+
+  /**
+   * If a signed-in person has made the caller's own token, that person counts as the maker.
+   * Otherwise they could hide a token by rotating it with itself, or by making a second one with
+   * it.
+   */
+  private User.Maker maker(Exchange exchange) {
+    Caller caller = exchange.caller();
+    return users
+        .ofToken(exchange.token())
+        .map(User::madeBy)
+        .filter(maker -> maker.subject() != null)
+        .orElseGet(() -> new User.Maker(caller.name(), caller.subject()));
   }
 
   private User find(Exchange exchange) {
@@ -186,33 +214,18 @@ public final class UsersResource implements AdminResource {
     return new Problem(404, "there is no user '" + Exchange.shortened(name) + "'");
   }
 
-  private static Role role(String text) {
-    for (Role role : Role.values()) {
-      if (role != Role.ANYONE && role.toString().equals(text.toLowerCase(Locale.ROOT))) {
-        return role;
-      }
-    }
-    throw new IllegalArgumentException(
-        "role '" + Exchange.shortened(text) + "' is none of viewer, operator, admin");
-  }
-
-  private static ObjectNode view(User user) {
-    ObjectNode view =
-        withScope(
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("name", user.name())
-                .put("role", user.role().toString())
-                .put("created", user.created().toString())
-                .put("rotated", user.rotated().toString()),
-            user.scope());
-    Instant expires = user.expires();
-    return expires == null ? view : view.put("expires", expires.toString());
-  }
-
-  private static ObjectNode withScope(ObjectNode view, @Nullable Scope scope) {
-    return scope == null
-        ? view
-        : view.put("prefix", scope.prefix()).put("quotaBytes", scope.quotaBytes());
+  private static UserView view(User user) {
+    Scope scope = user.scope();
+    User.Maker maker = user.madeBy();
+    return new UserView(
+        user.name(),
+        user.role().toString(),
+        user.created(),
+        user.rotated(),
+        scope == null ? null : scope.prefix(),
+        scope == null ? null : scope.quotaBytes(),
+        user.expires(),
+        maker == null ? null : maker.name(),
+        maker == null ? null : maker.subject());
   }
 }

@@ -30,6 +30,9 @@ public final class RequestAuthenticator {
   /** The limit for one user: about as many pages as a person keeps open. */
   static final int MAX_STREAMS_OF_USER = 16;
 
+  /** The wrong tokens that one address may send in a minute. */
+  static final int MAX_FAILURES = 10;
+
   private static final String INVALID_TOKEN = "Bearer realm=\"sandrift\", error=\"invalid_token\"";
 
   /**
@@ -39,14 +42,28 @@ public final class RequestAuthenticator {
    */
   private record Listener(String user, String token) {}
 
+  /** The holder of a token, and its end if it has one. Both come from one lookup. */
+  private record Known(Caller caller, @Nullable Instant expires) {}
+
   private final InetAddress listening;
   private final boolean asksForToken;
   private final Users users;
+  private final SignInTokens signIns;
   private final InstantSource clock;
   private final @Nullable String firstTokenHash;
-  private final FailedLoginLimiter failures;
+  private final AddressRateLimiter failures;
 
   private final Map<EventStream, Listener> streams = new ConcurrentHashMap<>();
+
+  /** An authenticator without single sign-on. */
+  public RequestAuthenticator(
+      InetAddress listening,
+      boolean asksForToken,
+      Users users,
+      @Nullable String firstToken,
+      InstantSource clock) {
+    this(listening, asksForToken, users, SignInTokens.NONE, firstToken, clock);
+  }
 
   /**
    * @param listening where the API listens
@@ -58,15 +75,18 @@ public final class RequestAuthenticator {
       InetAddress listening,
       boolean asksForToken,
       Users users,
+      SignInTokens signIns,
       @Nullable String firstToken,
       InstantSource clock) {
     this.listening = Objects.requireNonNull(listening);
     this.asksForToken = asksForToken || !listening.isLoopbackAddress();
     this.users = users;
+    this.signIns = signIns;
     this.clock = clock;
     this.firstTokenHash = firstToken == null ? null : Tokens.hash(firstToken);
-    this.failures = new FailedLoginLimiter(clock);
+    this.failures = new AddressRateLimiter(MAX_FAILURES, clock);
     users.onChange(this::closeStreams);
+    signIns.onChange(this::closeStreams);
   }
 
   /**
@@ -107,14 +127,15 @@ public final class RequestAuthenticator {
             "this needs a token of the role "
                 + needed
                 + ", as Authorization: Bearer TOKEN; for commands set SANDRIFT_TOKEN, or keep it in"
-                + " a file that SANDRIFT_TOKEN_FILE names ('sandrift user create' makes one)");
+                + " a file that SANDRIFT_TOKEN_FILE names ('sandrift user create' makes one)"
+                + (signIns.isEnabled() ? ", or run 'sandrift login'" : ""));
       }
       return new Caller("local", Role.ADMIN, address);
     }
     // A valid token is accepted even from a blocked address: many hosts may share an
     // address, and a token is too long to guess.
-    Caller caller = known(token.get(), address);
-    if (caller == null) {
+    Known known = known(token.get(), address).orElse(null);
+    if (known == null) {
       boolean isOfHost = token.get().startsWith(Tokens.HOST_PREFIX);
       Optional<String> host =
           token.get().startsWith(rule.hosts().prefix())
@@ -123,29 +144,34 @@ public final class RequestAuthenticator {
       if (host.isPresent()) {
         return new Caller(host.get(), Role.ANYONE, address);
       }
-      long blocked = failures.blockedFor(address).toSeconds();
+      long blocked = failures.tryCount(address).toSeconds();
       if (blocked > 0) {
         context.header("Retry-After", Long.toString(blocked));
         throw new Problem(
             429, "too many wrong tokens came from " + address + "; repeat in " + blocked + " s");
       }
-      failures.failed(address);
       context.header("WWW-Authenticate", INVALID_TOKEN);
       throw isOfHost
           ? Problem.ofHostToken()
           : new Problem(
               401,
               "invalid-token",
-              "the token is unknown; it may have been rotated or its user deleted");
+              "the token is unknown; it may have been rotated or its user deleted"
+                  + (signIns.isEnabled()
+                      ? ". If your sign-in has expired or was ended, run 'sandrift login'"
+                      : ""));
     }
-    Instant expires = expiry(token.get()).orElse(Instant.MAX);
-    if (!clock.instant().isBefore(expires)) {
+    Caller caller = known.caller();
+    Instant expires = known.expires();
+    if (expires != null && !clock.instant().isBefore(expires)) {
       context.header("WWW-Authenticate", INVALID_TOKEN);
       throw new Problem(
           401,
           "invalid-token",
-          "the token expired at %s; an admin gets a new one with 'sandrift user rotate %s'"
-              .formatted(expires, caller.name()));
+          caller.subject() != null
+              ? "your sign-in expired at %s; run 'sandrift login'".formatted(expires)
+              : "the token expired at %s; an admin gets a new one with 'sandrift user rotate %s'"
+                  .formatted(expires, caller.name()));
     }
     if (!caller.role().covers(needed)) {
       throw new Problem(
@@ -156,7 +182,9 @@ public final class RequestAuthenticator {
               + caller.role()
               + ", and this needs "
               + needed
-              + "; an admin can make a user of that role");
+              + (caller.subject() == null
+                  ? "; an admin can make a user of that role"
+                  : "; the role comes from your groups at the time of the sign-in"));
     }
     return caller;
   }
@@ -168,9 +196,10 @@ public final class RequestAuthenticator {
   Caller refusedCaller(Context context) {
     Caller unauthenticated = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
     try {
-      Optional<String> token = token(context);
-      Caller user = token.isEmpty() ? null : known(token.get(), unauthenticated.address());
-      return user == null ? unauthenticated : user;
+      return token(context)
+          .flatMap(token -> known(token, unauthenticated.address()))
+          .map(Known::caller)
+          .orElse(unauthenticated);
     } catch (Problem malformed) {
       return unauthenticated;
     }
@@ -183,7 +212,7 @@ public final class RequestAuthenticator {
     if (streams.size() >= MAX_STREAMS) {
       throw new Problem(503, MAX_STREAMS + " streams of events are open; close some first");
     }
-    long own = streams.values().stream().filter(by -> by.user().equals(caller.name())).count();
+    long own = streams.values().stream().filter(by -> by.user().equals(caller.identity())).count();
     if (own >= MAX_STREAMS_OF_USER) {
       throw new Problem(
           429, "user '" + caller.name() + "' has " + own + " streams of events open; close some");
@@ -192,36 +221,44 @@ public final class RequestAuthenticator {
 
   /** Remembers a stream, so that it ends with the token that it was opened with. */
   void opened(Context context, Caller caller, EventStream stream) {
-    streams.put(stream, new Listener(caller.name(), token(context).orElse("")));
+    streams.put(stream, new Listener(caller.identity(), token(context).orElse("")));
     stream.onEnd(() -> streams.remove(stream));
     token(context)
-        .flatMap(this::expiry)
+        .flatMap(token -> known(token, ""))
+        .map(Known::expires)
         .ifPresent(end -> stream.closeAfter(Duration.between(clock.instant(), end)));
     // The token may have ended between the request and now.
     closeStreams();
   }
 
-  private Optional<Instant> expiry(String token) {
-    return users.ofToken(token).map(User::expires);
-  }
-
   private void closeStreams() {
     streams.forEach(
         (stream, listener) -> {
-          if (!listener.token().isEmpty() && known(listener.token(), "") == null) {
+          if (!listener.token().isEmpty() && known(listener.token(), "").isEmpty()) {
             stream.close();
           }
         });
   }
 
-  private @Nullable Caller known(String token, String address) {
+  private Optional<Known> known(String token, String address) {
     if (firstTokenHash != null && Tokens.same(firstTokenHash, Tokens.hash(token))) {
-      return new Caller("token-file", Role.ADMIN, address);
+      return Optional.of(new Known(new Caller("token-file", Role.ADMIN, address), null));
     }
     return users
         .ofToken(token)
-        .map(user -> new Caller(user.name(), user.role(), address, user.scope()))
-        .orElse(null);
+        .map(user -> known(user, address))
+        .or(() -> signIns.ofToken(token).map(person -> known(person, address)));
+  }
+
+  private static Known known(User user, String address) {
+    return new Known(
+        new Caller(user.name(), user.role(), address, user.scope(), null), user.expires());
+  }
+
+  private static Known known(SignInTokens.Holder person, String address) {
+    return new Known(
+        new Caller(person.name(), person.role(), address, null, person.subject()),
+        person.expires());
   }
 
   static Optional<String> token(Context context) {

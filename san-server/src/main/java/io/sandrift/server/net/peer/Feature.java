@@ -18,6 +18,9 @@ public enum Feature {
   /** A server keeps a mirror's recovery points for the chosen time, and honours their holds. */
   MIRROR_RETENTION(9),
 
+  /** A server accepts the tokens of single sign-on, and saves its settings with the catalog. */
+  SINGLE_SIGN_ON(10),
+
   /** A server forwards its audit log to channels, and keeps a copy of another server's. */
   AUDIT_FORWARDING(10);
 

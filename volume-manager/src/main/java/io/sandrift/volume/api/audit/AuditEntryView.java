@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * One entry of the audit log.
  *
  * @param server the server that was asked, or that the entry is about
+ * @param subject the identity provider's id of a person who has signed in there
  * @param from the address that the request came from
  * @param detail why it was refused; empty if it wasn't
  * @param description null from older servers, and the oldest have no {@code summary} either
@@ -20,6 +21,7 @@ public record AuditEntryView(
     Instant at,
     String server,
     String user,
+    @Nullable String subject,
     String role,
     String from,
     String trace,
