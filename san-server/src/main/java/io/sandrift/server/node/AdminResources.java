@@ -10,6 +10,7 @@ import io.sandrift.server.admin.cluster.BalanceResource;
 import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
 import io.sandrift.server.admin.cluster.DemoResource;
+import io.sandrift.server.admin.cluster.DiskKeyResource;
 import io.sandrift.server.admin.cluster.DisksResource;
 import io.sandrift.server.admin.cluster.DownServers;
 import io.sandrift.server.admin.cluster.EnsembleResource;
@@ -430,6 +431,7 @@ final class AdminResources {
         new CatalogRecoveryResource(new CheckWaiver(volumes.data().guard(), cluster::servers)),
         new ServerResource(status),
         new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
+        new DiskKeyResource(DiskKeyStatus.of(storage, cluster, volumes, distribution)::read, link),
         new ZonesResource(cluster.zones(), jobs.queries().zones(), this::freeBytes, link),
         jobs.scrub().resource(status, peerRequests),
         disks,

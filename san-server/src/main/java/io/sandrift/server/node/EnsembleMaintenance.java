@@ -58,6 +58,7 @@ final class EnsembleMaintenance implements AutoCloseable {
   private final ClusterStage cluster;
   private final Distribution distribution;
   private final RedundancyQuery redundancies;
+  private final DiskKeyStatus diskKey;
   private final ClusterDirectory directory;
   private final Optional<MachineState> machine;
   private final CertificateWatch certificates;
@@ -75,6 +76,7 @@ final class EnsembleMaintenance implements AutoCloseable {
       ClusterStage cluster,
       Distribution distribution,
       RedundancyQuery redundancies,
+      DiskKeyStatus diskKey,
       Clock clock)
       throws SetupException {
     this.thread = new Worker("machine");
@@ -82,6 +84,7 @@ final class EnsembleMaintenance implements AutoCloseable {
     this.cluster = cluster;
     this.distribution = distribution;
     this.redundancies = redundancies;
+    this.diskKey = diskKey;
     this.directory = ClusterDirectory.of(settings);
     this.machine = MachineSettings.of(settings);
     this.certificates = new CertificateWatch(settings, storage.self(), machine, clock);
@@ -111,6 +114,11 @@ final class EnsembleMaintenance implements AutoCloseable {
     return machine
         .flatMap(own -> DiskKeys.risk(directory))
         .map(risk -> new Finding(AlertType.DISK_KEY_UNSAVED, risk));
+  }
+
+  /** Blocks on ZooKeeper. */
+  Optional<Finding> oldDiskKeyFinding() {
+    return machine.flatMap(own -> diskKey.finding());
   }
 
   private boolean haveSharedAddressesChanged() {

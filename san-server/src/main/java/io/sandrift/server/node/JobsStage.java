@@ -63,7 +63,13 @@ record JobsStage(
     EnsembleMaintenance machine =
         parts.add(
             new EnsembleMaintenance(
-                settings, storage, cluster, distribution, queries.redundancies(), clock));
+                settings,
+                storage,
+                cluster,
+                distribution,
+                queries.redundancies(),
+                DiskKeyStatus.of(storage, cluster, volumes, distribution),
+                clock));
     machine.start(volumes.data().load().measurements());
 
     Backups backups =

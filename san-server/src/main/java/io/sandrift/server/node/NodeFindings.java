@@ -205,6 +205,7 @@ final class NodeFindings {
     history.writable().shortage().ifPresent(findings::add);
     findings.addAll(ofBackupsAndMirrors.get());
     findings.addAll(machine.clusterFindings());
+    machine.oldDiskKeyFinding().ifPresent(findings::add);
     zones.finding().ifPresent(findings::add);
     Instant now = clock.instant();
     findings.addAll(TokenFindings.of(volumes.access().users().list(), now));

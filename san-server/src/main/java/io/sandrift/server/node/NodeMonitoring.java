@@ -151,6 +151,7 @@ record NodeMonitoring(
                             || alert.is(AlertType.CATALOG_RESTORED)
                             || alert.is(AlertType.DISK_FAILING)
                             || alert.is(AlertType.DISK_KEY_UNSAVED)
+                            || alert.is(AlertType.DISK_KEY_OLD)
                             || alert.is(AlertType.DISK_UNENCRYPTED)
                             || alert.is(AlertType.DISK_RESTORED))
                 .map(Alert::summary)

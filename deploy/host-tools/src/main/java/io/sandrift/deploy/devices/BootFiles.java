@@ -91,10 +91,7 @@ public record BootFiles(Path etc, Path root) {
 
   void add(FormattedDisk disk) throws IOException {
     if (disk.isEncrypted()) {
-      crypttab()
-          .add(
-              "%s UUID=%s %s luks,discard,nofail,headless=true"
-                  .formatted(disk.mapping(), disk.uuid(), keyFile(disk)));
+      crypttab().add(crypttabLine(disk));
     }
     fstab()
         .add(
@@ -110,6 +107,43 @@ public record BootFiles(Path etc, Path root) {
     crypttab().removeIf(line -> line.startsWith(disk.mapping()));
     fstab().removeIf(line -> LINE.matcher(line).matches() && line.contains(disk.uuid()));
     Files.deleteIfExists(keyFile(disk));
+    Files.deleteIfExists(oldSlotsFile(disk));
+  }
+
+  /** Fails if the boot may unlock the disk with anything but the whole of its key file. */
+  void requireUnlockedByKeyFile(FormattedDisk disk) throws IOException {
+    List<String> lines =
+        crypttab().entries().stream().filter(line -> line.startsWith(disk.mapping())).toList();
+    String usual =
+        "\\S+\\s+\\S+\\s+%s(\\s+(?!.*(key-?slot|keyfile-|keyscript|header|initr)).*)?"
+            .formatted(Pattern.quote(keyFile(disk).toString()));
+    if (lines.isEmpty() || !lines.stream().allMatch(line -> line.matches(usual))) {
+      throw new IOException(
+          "the boot may need its old key; give it this line in %s: %s"
+              .formatted(etc.resolve("crypttab"), crypttabLine(disk)));
+    }
+  }
+
+  private String crypttabLine(FormattedDisk disk) {
+    return "%s UUID=%s %s luks,discard,nofail,headless=true"
+        .formatted(disk.mapping(), disk.uuid(), keyFile(disk));
+  }
+
+  /** Lists the key slots that an unfinished change of the disk's key must remove. */
+  Path oldSlotsFile(FormattedDisk disk) {
+    return directory().resolve(disk.uuid() + ".old-slots");
+  }
+
+  /** The key with which the boot unlocks a disk. */
+  public Optional<String> key(FormattedDisk disk) throws IOException {
+    return Files.exists(keyFile(disk))
+        ? Optional.of(Files.readString(keyFile(disk)))
+        : Optional.empty();
+  }
+
+  /** Whether a disk is meant for this machine's server, and wasn't left by a reset. */
+  public boolean isOwn(FormattedDisk disk) {
+    return disk.mount().startsWith(root) && !disk.isSetAside();
   }
 
   Path keyFile(FormattedDisk disk) {
@@ -124,8 +158,8 @@ public record BootFiles(Path etc, Path root) {
   public List<String> keys() throws IOException {
     Set<String> keys = new LinkedHashSet<>();
     for (FormattedDisk disk : disks()) {
-      if (disk.mount().startsWith(root) && Files.exists(keyFile(disk)) && !disk.isSetAside()) {
-        keys.add(Files.readString(keyFile(disk)));
+      if (isOwn(disk)) {
+        key(disk).ifPresent(keys::add);
       }
     }
     return List.copyOf(keys);
@@ -180,7 +214,7 @@ public record BootFiles(Path etc, Path root) {
   }
 
   /** Keeps other commands from changing disks. Every change needs it. */
-  Closeable lock() throws IOException {
+  public Closeable lock() throws IOException {
     Files.setPosixFilePermissions(
         Files.createDirectories(directory()), PosixFilePermissions.fromString("rwx------"));
     DurableFiles.syncName(directory());

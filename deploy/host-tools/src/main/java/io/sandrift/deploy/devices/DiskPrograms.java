@@ -24,13 +24,16 @@ public record DiskPrograms(Host host) {
   String run(Duration limit, List<String> command) throws IOException {
     Host.Result result = attempt(limit, command);
     if (result.exitCode() != 0) {
-      throw new IOException(
-          "'%s' has failed: %s"
-              .formatted(
-                  String.join(" ", command),
-                  ControlCharacters.escapeLine(result.errors().strip())));
+      throw failure(command, result);
     }
     return result.output();
+  }
+
+  static IOException failure(List<String> command, Host.Result result) {
+    return new IOException(
+        "'%s' has failed: %s"
+            .formatted(
+                String.join(" ", command), ControlCharacters.escapeLine(result.errors().strip())));
   }
 
   boolean succeeds(String... command) {

@@ -29,6 +29,11 @@ public record FormattedDisk(Path mount, String uuid, boolean isEncrypted) {
         && Files.notExists(mount.resolve("sandrift"));
   }
 
+  /** The name that the server gives the disk. */
+  public String name() {
+    return String.valueOf(mount.getFileName());
+  }
+
   String mapping() {
     return PREFIX + uuid;
   }

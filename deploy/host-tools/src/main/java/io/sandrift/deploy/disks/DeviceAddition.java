@@ -146,13 +146,15 @@ final class DeviceAddition {
     Optional<String> key =
         options.refusesEncryption()
             ? Optional.empty()
-            : disks.shareKeys(options.keyFile.keys(), options.encrypts != null);
+            : disks.keyForNewDisks(options.keyFile.keys(), options.encrypts != null);
     disks.tools.require(key.isPresent());
     for (Device device : plan.toFormat()) {
       tell((key.isPresent() ? "Encrypting and formatting " : "Formatting ") + device.path() + ".");
       FormattedDisk disk = new DeviceFormatter(disks.tools, disks.files).format(device, key, taken);
       disks.handOver(disk);
       formatted.add(disk);
+      // A rotation may have begun since the key was chosen.
+      disks.reportOldDisks();
     }
   }
 
@@ -171,6 +173,7 @@ final class DeviceAddition {
         finish(kept.getKey(), kept.getValue(), server, diskClass);
       }
     }
+    disks.reportOldDisks();
     if (chosen().map(FormattedDisk::mount).noneMatch(server.mounts()::contains)) {
       throw new CommandFailure(ExitCode.CONFLICT, "no disk was added; the warnings say why");
     }

@@ -15,6 +15,7 @@ public final class DiskCommands {
         .addSubcommand(new DiskReplaceCommand(environment))
         .addSubcommand(new DiskRemoveCommand(environment))
         .addSubcommand(new DiskMountCommand(environment))
-        .addSubcommand(new DiskKeyCommand(environment));
+        .addSubcommand(new DiskKeyCommand(environment))
+        .addSubcommand(new DiskRotateKeyCommand(environment));
   }
 }

@@ -3,6 +3,7 @@ package io.sandrift.deploy.disks;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
+import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
 import io.sandrift.volume.cli.CommandFailure;
@@ -91,6 +92,12 @@ final class DiskMountCommand implements Runnable {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "no disk was mounted; 'lsblk -f' shows Sandrift's with labels such as sandrift-1");
+    }
+    try {
+      disks.reportOldDisks();
+    } catch (SetupException | RosterException | CommandFailure e) {
+      local.tell(
+          "Warning: a disk has an old key; run 'sandrift disk rotate-key' here once the cluster works.");
     }
     LocalMachine.print(
         spec,

@@ -144,7 +144,7 @@ public final class DiskOptions {
     LocalDisks disks = new LocalDisks(local);
     if (LocalDisks.isRoot() && !disks.files.keys().isEmpty()) {
       // After the loss of all system disks, the cluster gets its key back from 'disk mount'.
-      disks.shareKeys(List.of(), false);
+      disks.shareKeys();
     }
     if (DiskKeys.exist(local.directory)) {
       // A repeated run may have other options than the one that was admitted.

@@ -3,6 +3,7 @@ package io.sandrift.deploy.disks;
 import io.sandrift.deploy.devices.BootFiles;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceScan;
+import io.sandrift.deploy.devices.DiskKeyChange;
 import io.sandrift.deploy.devices.DiskLabelReader;
 import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.deploy.devices.DiskMounts;
@@ -15,6 +16,7 @@ import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.disks.UnencryptedDisks;
+import io.sandrift.server.node.member.DiskKeyRotation;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
@@ -38,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -257,12 +260,21 @@ final class LocalDisks {
   }
 
   /**
-   * Gives the cluster this machine's keys, and waits until another machine has stored them.
+   * Shares this machine's keys, and returns the key for new disks, if there is any.
    *
    * @param needsOne whether to make a key if there is none
-   * @return the key for new disks, if there is any
    */
-  Optional<String> shareKeys(List<String> given, boolean needsOne)
+  Optional<String> keyForNewDisks(List<String> given, boolean needsOne)
+      throws IOException, SetupException {
+    return shareKeys(given, needsOne, true);
+  }
+
+  /** Gives the cluster this machine's keys, and waits until another machine has stored them. */
+  void shareKeys() throws IOException, SetupException {
+    shareKeys(List.of(), false, false);
+  }
+
+  private Optional<String> shareKeys(List<String> given, boolean needsOne, boolean isForNewDisks)
       throws IOException, SetupException {
     List<String> own = keys(given);
     if (machine.directory.state().isEmpty()) {
@@ -273,28 +285,91 @@ final class LocalDisks {
       }
       return own.stream().findFirst();
     }
-    MachineState state = machine.requireMember();
+    try (CuratorFramework client = machine.connect(machine.requireMember())) {
+      DiskKeys.share(client, own, needsOne);
+      DiskKeys shared = awaitStored(client);
+      if (!given.isEmpty()) {
+        DiskKeys.noteSaved(machine.directory, given);
+      }
+      if (shared.rotation() == null) {
+        return Stream.concat(given.stream(), shared.keys().stream()).findFirst();
+      }
+      reportOldDisks(client, shared.rotation());
+      if (isForNewDisks) {
+        requireSaved(DiskKeys.shareStored(client, machine.directory));
+      }
+      // A given key may be the one that was stolen.
+      return shared.keys().stream().findFirst();
+    }
+  }
+
+  /** Returns the cluster's keys once two machines have stored them, or else its only machine. */
+  DiskKeys awaitStored(CuratorFramework client) throws IOException {
     long end = System.nanoTime() + SHARE_TIMEOUT.toNanos();
-    try (CuratorFramework client = machine.connect(state)) {
-      List<Machine> all = LocalMachine.require(new RosterZnodes(client)).roster().machines();
-      while (true) {
-        DiskKeys shared = DiskKeys.share(client, own, needsOne);
-        if (shared.keys().isEmpty()
-            || all.stream().filter(each -> shared.holders().contains(each.number())).count()
-                >= Math.min(2, all.size())) {
-          if (!given.isEmpty()) {
-            DiskKeys.noteSaved(machine.directory, given);
-          }
-          return Stream.concat(given.stream(), shared.keys().stream()).findFirst();
-        }
-        if (System.nanoTime() - end > 0) {
-          throw new CommandFailure(
-              ExitCode.CONFLICT,
-              "too few machines have stored the disks' key; start the others, or restart them after an upgrade, then repeat");
-        }
-        LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
+    List<Machine> all = LocalMachine.require(new RosterZnodes(client)).roster().machines();
+    while (true) {
+      DiskKeys shared = DiskKeys.shareStored(client, machine.directory);
+      if (shared.keys().isEmpty()
+          || (all.stream().filter(each -> shared.holders().contains(each.number())).count()
+                  >= Math.min(2, all.size())
+              && isStoredHere(shared))) {
+        return shared;
+      }
+      if (System.nanoTime() - end > 0) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            "too few machines have stored the disks' key; start sandrift-zookeeper here and on the others, or restart them after an upgrade, then repeat");
+      }
+      LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
+    }
+  }
+
+  /** After a rotation has begun, {@code disk key} must print its key on this machine. */
+  private boolean isStoredHere(DiskKeys shared) throws IOException {
+    return shared.rotation() == null
+        || DiskKeys.stored(machine.directory).containsAll(shared.keys());
+  }
+
+  /** Keeps a disk from depending on a new key of which the administrator has no copy. */
+  static void requireSaved(DiskKeys keys) {
+    if (keys.rotation() != null && !keys.rotation().saved()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "save the new disk key before any disk gets it: keep the output of 'sandrift disk key' outside the cluster. Then run 'sandrift disk rotate-key' on each server's machine");
+    }
+  }
+
+  /**
+   * Tells the cluster of unlocked disks whose key a rotation has replaced, as after an old disk was
+   * put back. Contacts ZooKeeper only if there is such a disk.
+   */
+  void reportOldDisks() throws IOException, SetupException {
+    Optional<DiskKeyRotation> rotation = DiskKeys.storedRotation(machine.directory);
+    if (rotation.isPresent() && !oldDisks(rotation.get()).isEmpty()) {
+      try (CuratorFramework client = machine.connect(machine.requireMember())) {
+        reportOldDisks(client, rotation.get());
       }
     }
+  }
+
+  private void reportOldDisks(CuratorFramework client, DiskKeyRotation rotation)
+      throws IOException, SetupException {
+    Set<String> old = oldDisks(rotation);
+    if (!old.isEmpty()) {
+      DiskKeys.reportOldDisks(client, machine.requireMember().machine().name(), old);
+    }
+  }
+
+  private Set<String> oldDisks(DiskKeyRotation rotation) throws IOException {
+    Set<String> old = new TreeSet<>();
+    for (FormattedDisk disk : files.disks()) {
+      if (files.isOwn(disk)
+          && files.key(disk).filter(key -> !rotation.leadsTo(key)).isPresent()
+          && new DiskKeyChange(tools, files).isUnlocked(disk)) {
+        old.add(disk.name());
+      }
+    }
+    return old;
   }
 
   /** Must precede the addition of disks that were formatted earlier, maybe for another cluster. */
@@ -302,7 +377,7 @@ final class LocalDisks {
     List<Path> wanted = paths.stream().map(path -> path.toAbsolutePath().normalize()).toList();
     if (files.disks().stream()
         .anyMatch(disk -> disk.isEncrypted() && wanted.contains(disk.mount()))) {
-      shareKeys(List.of(), false);
+      shareKeys();
     }
   }
 

@@ -11,6 +11,7 @@ import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.iscsi.access.PassSalt;
 import io.sandrift.server.node.member.ClusterEndpoints;
 import io.sandrift.server.node.member.KeyRotation;
+import io.sandrift.server.node.member.RevokedMachines;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -71,7 +72,8 @@ final class RotateKeysCommand implements Runnable {
       RosterZnodes znodes = new RosterZnodes(client);
       ZnodeTable<KeyRotation> table = KeyRotation.table(client);
       if (table.read(KeyRotation.KEY).isEmpty()) {
-        requireAllRunning(LocalMachine.require(znodes));
+        EnsembleState ensemble = LocalMachine.require(znodes);
+        requireAllRunning(ensemble);
         String old = Files.readString(local.directory.trusted());
         ClusterEndpoints site =
             ClusterEndpoints.table(client)
@@ -81,7 +83,9 @@ final class RotateKeysCommand implements Runnable {
         KeyRotation first =
             new KeyRotation(KeyRotation.Step.TRUST, old, local.keys.newAuthority(names));
         znodes.update(Roster::withoutInvitations);
-        table.create(KeyRotation.KEY, first);
+        if (table.create(KeyRotation.KEY, first)) {
+          RevokedMachines.note(client, ensemble.roster());
+        }
       }
       for (Optional<KeyRotation> now = table.read(KeyRotation.KEY); now.isPresent(); ) {
         KeyRotation step = now.get();

@@ -24,6 +24,7 @@ public enum AlertType {
   DISK_HOT("DiskHot", "warning", Duration.ZERO),
   DISK_UNENCRYPTED("DiskUnencrypted", "warning", Duration.ofSeconds(5)),
   DISK_KEY_UNSAVED("DiskKeyUnsaved", "warning", Duration.ZERO),
+  DISK_KEY_OLD("DiskKeyOld", "warning", Duration.ZERO),
   SERVER_SLOW("ServerSlow", "warning", Duration.ZERO),
   MINIMUM_UNMET("MinimumUnmet", "warning", Duration.ofSeconds(5)),
   CHECKSUM_ERRORS("ChecksumErrors", "warning", Duration.ZERO),

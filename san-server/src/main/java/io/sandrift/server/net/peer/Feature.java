@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  */
 public enum Feature {
   /** A server keeps a mirror's recovery points for the chosen time, and honours their holds. */
-  MIRROR_RETENTION(9);
+  MIRROR_RETENTION(9),
+
+  /** A server reports the progress of a rotation of the disk key, and raises its alert. */
+  DISK_KEY_ROTATION(9);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record AwaitedDisks(List<String> keys, @Nullable Set<String> dataIds) {
   /** Blocks. */
   static AwaitedDisks read(CuratorFramework zookeeper, EnsembleState ensemble) {
-    List<String> keys = DiskKeys.share(zookeeper, List.of(), false).keys();
+    List<String> keys = DiskKeys.read(zookeeper).keys();
     if (ClusterIdentity.read(zookeeper).equals(ClusterIdentity.NONE)) {
       return new AwaitedDisks(keys, null);
     }

@@ -110,7 +110,8 @@ final class MemberMaintenance {
     }
     znodes.announce(
         self.number(),
-        new MemberStatus(isLeader, keys.certificateEnd().toEpochMilli(), keyStep, catchingUp));
+        new MemberStatus(
+            isLeader, keys.certificateEnd().toEpochMilli(), keyStep, catchingUp, true));
     save(ensemble.witnessesFirst());
     DiskKeys.synchronize(zookeeper, directory, self.number());
     if (self.witness()) {

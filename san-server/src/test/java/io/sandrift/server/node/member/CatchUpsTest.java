@@ -117,7 +117,7 @@ class CatchUpsTest {
             new Roster(4, machines, List.of()),
             List.of(),
             1,
-            Map.of(1, new MemberStatus(true, 0, "", catchUps.progress())))
+            Map.of(1, new MemberStatus(true, 0, "", catchUps.progress(), true)))
         .problem(Set.of())
         .orElseThrow();
   }

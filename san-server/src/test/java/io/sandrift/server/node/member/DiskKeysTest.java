@@ -38,7 +38,7 @@ class DiskKeysTest {
   @Test
   void aKeyIsMadeOnlyOnce() {
     assertThat(DiskKeys.share(zookeeper, List.of(), true))
-        .isEqualTo(new DiskKeys(List.of(key), Set.of(1)));
+        .isEqualTo(new DiskKeys(List.of(key), Set.of(1), null));
   }
 
   @Test

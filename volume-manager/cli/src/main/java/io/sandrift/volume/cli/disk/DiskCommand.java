@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
       DiskListCommand.class,
       DiskSetCommand.class,
       DiskDrainCommand.class,
-      DiskUndrainCommand.class
+      DiskUndrainCommand.class,
+      DiskKeyStatusCommand.class
     },
     footer = {"  sandrift disk add /dev/sdb", "  sandrift disk list"})
 public final class DiskCommand {}
