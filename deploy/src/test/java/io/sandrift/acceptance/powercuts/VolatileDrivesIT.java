@@ -1,19 +1,12 @@
 package io.sandrift.acceptance.powercuts;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sandrift.acceptance.ClassArchive;
-import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.acceptance.Proofs;
+import io.sandrift.acceptance.PythonScripts;
 import io.sandrift.acceptance.Tool;
-import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,17 +32,7 @@ class VolatileDrivesIT {
 
   @BeforeAll
   static void requireDrives() throws Exception {
-    assumeTrue(
-        Files.isWritable(Path.of("/dev/fuse"))
-            && Files.isWritable(Path.of("/dev/loop-control"))
-            && Tool.run(Duration.ofMinutes(1), "unshare", "--mount", "--net", "true").exitCode()
-                == 0,
-        "needs root, FUSE and loop devices");
-    Program.PYTHON.require();
-    Program.GCC.require();
-    Program.IP.require();
-    Program.XFSPROGS.require();
-    Program.E2FSPROGS.require();
+    PythonScripts.requireDrives();
   }
 
   @Test
@@ -91,23 +74,6 @@ class VolatileDrivesIT {
   }
 
   private Tool.Result run(String script) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "env",
-                "TMPDIR=" + directory,
-                "JAVA=" + ClassArchive.JAVA,
-                "SANDRIFT_CLASSES="
-                    + LoadSensorOptions.CALM
-                    + "\n"
-                    + String.join("\n", ClassArchive.options()),
-                "timeout", // lets it end its servers and drives
-                "--foreground",
-                "25m",
-                "python3"));
-    command.addAll(List.of(("src/test/python/" + script).split(" ")));
-    Tool.Result result = Tool.run(Duration.ofMinutes(27), command.toArray(String[]::new));
-    System.out.println(result.output());
-    return result;
+    return PythonScripts.run(directory, script);
   }
 }

@@ -98,17 +98,25 @@ final class DiskRotateKeyCommand implements Runnable {
       if (known.rotation() == null || wantsNewKey) {
         requireReady(client, server);
         known.beginRotation(client, Instant.now());
-        local.tell("Made a new disk key.");
-      }
-      // While this machine is changing its disks, it can't report, so no later rotation can retire
-      // the key.
+        local.tell("Made a new disk key."); } else { explainReuse(local, client, known.rotation()); }
+      // The lock keeps other runs here from reporting, so no later rotation can retire the key
+      // that this run is giving the disks.
       try (Closeable alone = disks.files.lock()) {
         changeDisks(disks, server, client);
       }
     }
   }
 
-  private void requireReady(CuratorFramework client, ServerDisks server) {
+  /** Keeps an administrator from taking a check of the last rotation for the answer to a new theft. */
+private static void explainReuse(LocalMachine local, CuratorFramework client, DiskKeyRotation rotation) {
+  if (rotation.finishedAt() != null) {
+    local.tell("No key is made, because the key was changed before; this only checks the disks. To change it again, add --new.");
+  } else if (!RevokedMachines.includeAllFormer(client, LocalMachine.require(new RosterZnodes(client)).roster())) {
+    local.tell("Note: a machine has left or was reinstalled. If it was stolen, run 'sandrift cluster rotate-keys', and then this command with --new.");
+  }
+}
+
+private void requireReady(CuratorFramework client, ServerDisks server) {
     EnsembleState ensemble = LocalMachine.require(new RosterZnodes(client));
     boolean trustsFormer =
         !keepsAuthority && !RevokedMachines.includeAllFormer(client, ensemble.roster());
@@ -172,7 +180,7 @@ final class DiskRotateKeyCommand implements Runnable {
         spec,
         output.format(),
         waiting.isEmpty()
-            ? "Done: all disks have the key of %s, and the old key is retired. To change the key again, add --new."
+            ? "Done: all disks have the key of %s, and the old key is retired."
                 .formatted(rotation.startedAt())
             : "This machine is done. Now run 'sandrift disk rotate-key' on %s."
                 .formatted(Words.listed(waiting)),

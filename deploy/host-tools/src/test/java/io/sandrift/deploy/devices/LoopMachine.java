@@ -27,6 +27,10 @@ final class LoopMachine implements Host, AutoCloseable {
   BootFiles files;
   Predicate<List<String>> cutsOffAfter = command -> false;
   Predicate<List<String>> fails = command -> false;
+
+  /** Commands that report success, but do nothing. */
+  Predicate<List<String>> ignores = command -> false;
+
   final Map<String, String> madeUpFiles = new HashMap<>(Map.of("/proc/misc", "device-mapper"));
 
   /** Replaces the output of lsblk, unless it is empty. */
@@ -57,6 +61,9 @@ final class LoopMachine implements Host, AutoCloseable {
 
   @Override
   public Result run(Duration limit, List<String> command) {
+    if (ignores.test(command)) {
+      return new Result(0, "", "");
+    }
     Result result =
         fails.test(command) ? new Result(1, "", "busy") : imitate(limit, new ArrayList<>(command));
     if (cutsOffAfter.test(command)) {
@@ -74,16 +81,19 @@ final class LoopMachine implements Host, AutoCloseable {
     } else if (line.startsWith("lsblk") && !last.startsWith("/dev")) {
       command.addAll(devices);
     } else if (line.startsWith("cryptsetup status")) {
-      return new Result(mappings.containsKey(mapped) ? 0 : 4, "", "");
+      return mappings.containsKey(mapped)
+          ? new Result(0, "  device:  " + beneath(mappings.get(mapped)) + "\n", "")
+          : new Result(4, "", "");
     } else if (line.startsWith("cryptsetup close")) {
       Optional.ofNullable(mappings.remove(mapped)).ifPresent(this::detach);
       return new Result(0, "", "");
     } else if (line.startsWith("cryptsetup resize")) {
       String loop = mappings.get(mapped);
-      String beneath = real.run("losetup", "--noheadings", "--output=BACK-FILE", loop).strip();
+
       Result check =
           real.run(
-              limit, List.of("cryptsetup", "open", "--test-passphrase", command.get(2), beneath));
+              limit,
+              List.of("cryptsetup", "open", "--test-passphrase", command.get(2), beneath(loop)));
       return check.exitCode() != 0
           ? check
           : real.run(limit, List.of("losetup", "--set-capacity", loop));
@@ -122,6 +132,10 @@ final class LoopMachine implements Host, AutoCloseable {
         .forEach(mount -> real.run("umount", mount.strip()));
     mappings.values().forEach(this::detach);
     mappings.clear();
+  }
+
+  private String beneath(String loop) {
+    return real.run("losetup", "--noheadings", "--output=BACK-FILE", loop).strip();
   }
 
   private void detach(String loop) {

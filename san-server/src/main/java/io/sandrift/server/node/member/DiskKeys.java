@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * deleted only when a {@link DiskKeyRotation} retires it. The methods that take a client block.
  *
  * @param keys the first one encrypts new disks
- * @param holders the numbers of the machines that have stored all the keys, and the rotation
+ * @param holders the numbers of the machines that have stored all the keys
  * @param rotation null if the key was never changed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -100,7 +100,7 @@ public record DiskKeys(
       file.write(all.toStore());
     }
     if (!all.holders.contains(machine)) {
-      update(zookeeper, now -> now.toStore().equals(all.toStore()) ? now.heldBy(machine) : now);
+      update(zookeeper, now -> now.keys.equals(all.keys) ? now.heldBy(machine) : now);
     }
   }
 
@@ -210,7 +210,7 @@ public record DiskKeys(
 
   private DiskKeys changed(List<String> nextKeys, @Nullable DiskKeyRotation next) {
     DiskKeys unheld = new DiskKeys(nextKeys, Set.of(), next);
-    return unheld.toStore().equals(toStore()) ? new DiskKeys(keys, holders, next) : unheld;
+    return unheld.keys.equals(keys) ? new DiskKeys(keys, holders, next) : unheld;
   }
 
   private DiskKeys heldBy(int machine) {

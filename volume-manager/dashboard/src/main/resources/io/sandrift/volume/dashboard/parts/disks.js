@@ -23,11 +23,21 @@ function drive({ device, model, serial, slot, encrypted }) {
 
 const smart = ({ smartAgeSeconds: age }) => small(age === undefined ? "no SMART report" : `SMART report ${duration(age)} old`);
 
+const readKey = () => read("/v1/disk-key", ["servers", "alerts"]);
+
+const hasOldKey = ({ server, name }) => readKey()?.servers.some((each) => each.name === server && each.oldKeyDisks.includes(name));
+
+function keyNotice() {
+  const key = readKey();
+  return ["unsaved", "rotating"].includes(key?.state) && notice("warn", `The disk key is being changed: ${key.summary}.`);
+}
+
 const badges = (disk) =>
   row(
     !(disk.state === "ok" && (disk.full || disk.failing || disk.slow)) && badge(disk.state, tone(disk)),
     ["full", "failing"].map((trouble) => disk[trouble] && badge(trouble, "bad")),
     ["slow", "worn", "hot"].map((trouble) => disk[trouble] && badge(trouble, "warn")),
+    hasOldKey(disk) && badge("old key", "warn"),
     disk.canGrowToBytes && badge("can grow", "info"),
     disk.plain && disk.state !== "drained" && badge("unencrypted", disk.plain === "allowed" ? "info" : "warn"),
   );
@@ -91,6 +101,7 @@ export function disksPanel(server) {
     disks
       ?.filter(({ failing, worn }) => failing || worn)
       .map((disk) => notice(disk.failing ? "bad" : "warn", `Replace the drive of ${nameOf(disk)}: ${disk.failing ?? disk.worn}.`)),
+    keyNotice(),
     hasRole("admin") && driveCommands(disks),
   );
 }
