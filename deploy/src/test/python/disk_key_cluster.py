@@ -20,7 +20,7 @@ from pathlib import Path
 from cluster import JAVA, MiB, tmp, until
 from drives import run
 from initiator import Session, read, write
-from luks import accepts, boots, interrupt_after, interruptible, without_device_mapper
+from luks import CRYPTSETUP, QUICK, accepts, boots, interrupt_after, interruptible, without_device_mapper
 
 OWN_ETC = 'mount -t overlay -o "lowerdir=/etc,upperdir=$0/etc,workdir=$0/work" etc /etc && echo && exec cat'
 machines, transcript = [], []
@@ -141,6 +141,17 @@ def join(machine, a):
     machine.set_up("join " + json.loads(a.run("cluster token -o json"))["token"])
 
 
+def return_old_disk(machine, old, new):
+    """Makes the machine's disk one that was away during the rotation, and mounts it again."""
+    (key_file,) = machine.etc.glob("sandrift/disks/*.key")
+    assert key_file.read_text() == new
+    run(CRYPTSETUP, "luksChangeKey", *QUICK, f"--key-file={key_file}", *machine.devices, f"{tmp}/old.key")
+    assert machine.accepts(old) == [True]
+    assert machine.enter("umount", "--lazy", f"{machine.home}/disks/d1").returncode == 0
+    until(lambda: "missing: is" in machine.ask("disk list"), 120, "the release of the disk")
+    machine.run(f"disk mount {machine.devices[0]} --key-file {tmp}/old.key")
+
+
 def contents(data):
     """All that an archive or a plain file holds."""
     if data.startswith(b"PK"):
@@ -193,6 +204,15 @@ def main():
 
     (b.cluster / "disk-keys").write_text(unfinished)
     until(lambda: a.stored_keys() == b.stored_keys() == [new], 60, "the retirement of the old key")
+
+    return_old_disk(b, old, new)
+    until(lambda: status(a)["servers"][1]["oldKeyDisks"] == ["d1"], 60, "the report of the old disk")
+    until(lambda: b.attempt("disk rotate-key").returncode == 0, 120, "the change of the old disk")
+    assert b.accepts(old) == [False] and a.stored_keys() == [new] and status(a)["state"] == "rotated"
+
+    a.ask("disk remove a:d3")
+    a.ask(f"disk add {spare} --wipe -y")
+    assert all(a.accepts(new))
 
     assert "cluster rotate-keys" in a.run("disk rotate-key --new", 4)
     a.run("cluster rotate-keys")

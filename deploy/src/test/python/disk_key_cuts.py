@@ -15,6 +15,7 @@ from cluster import JAVA, MiB, libc, processes, tmp
 from drives import MNT_DETACH, Drive, built, cleaning_up, drives, run
 from luks import (
     CRYPTSETUP,
+    QUICK,
     STEPS,
     accepts,
     boots,
@@ -25,7 +26,6 @@ from luks import (
 )
 
 PASSPHRASE, UUID = "the administrator's own", str(uuid.uuid4())
-QUICK = ["--batch-mode", "--pbkdf=pbkdf2", "--pbkdf-force-iterations=1000"]
 
 
 class DataDrive(Drive):

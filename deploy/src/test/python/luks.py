@@ -11,6 +11,7 @@ from drives import built, run
 
 STEPS, STEP_LIMIT = Path(tmp, "steps"), Path(tmp, "step-limit")
 CRYPTSETUP = shutil.which("cryptsetup")
+QUICK = ["--batch-mode", "--pbkdf=pbkdf2", "--pbkdf-force-iterations=1000"]
 
 # A mapping is a loop device that skips the LUKS header, so its data aren't encrypted. $MAPPINGS has a file for each.
 IMITATIONS = {

@@ -6,12 +6,14 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,17 +170,22 @@ class DiskKeyRotationTest {
   }
 
   @Test
-void aMemberOfThePreviousReleaseThatDropsTheRecordNeedNotWriteAgain() throws Exception {
-  finish();
-  zookeeper.setData().forPath(RosterZnodes.PARENT + "/disk-keys", Json.stored(1, Map.of("keys", List.of(key), "holders", List.of(1, 3))));
+  void aMemberOfThePreviousReleaseThatDropsTheRecordNeedNotWriteAgain() throws Exception {
+    finish();
+    zookeeper
+        .setData()
+        .forPath(
+            RosterZnodes.PARENT + "/disk-keys",
+            Json.stored(1, Map.of("keys", List.of(key), "holders", List.of(1, 3))));
 
-  DiskKeys all = DiskKeys.shareStored(zookeeper, a);
+    DiskKeys all = DiskKeys.shareStored(zookeeper, a);
 
-  assertThat(all.rotation().hasRetired(OLD)).isTrue();
-  assertThat(all.holders()).contains(3);
-}
+    assertThat(all.rotation().hasRetired(OLD)).isTrue();
+    assertThat(all.holders()).contains(3);
+  }
 
-@Test void aDamagedRecordLeavesTheKeysReadable() throws IOException {
+  @Test
+  void aDamagedRecordLeavesTheKeysReadable() throws IOException {
     Files.writeString(a.path().resolve("disk-keys"), key + "\n{\"format\":1}\n");
 
     assertThat(DiskKeys.stored(a)).containsExactly(key);
