@@ -54,7 +54,9 @@ class Machine:
             "XDG_STATE_HOME": str(self.home),
         }
         self.mounts = subprocess.Popen(
-            ["unshare", "--mount", "sh", "-c", OWN_ETC, self.home], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+            ["unshare", "--mount", "sh", "-c", OWN_ETC, self.home],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
         )
         assert self.mounts.stdout.readline(), "the machine has no /etc of its own"
 
@@ -86,7 +88,9 @@ class Machine:
         return self.run(f"{words} --admin https://{self.address}:8480 {access}", code)
 
     def set_up(self, words):
-        self.run(f"cluster {words} --name {self.name} --address {self.address} --disks {','.join(self.devices)} -y")
+        self.run(
+            f"cluster {words} --name {self.name} --address {self.address} --disks {','.join(self.devices)} -y"
+        )
 
     def stored_keys(self):
         return [line for line in (self.cluster / "disk-keys").read_text().split() if line[0] != "{"]
@@ -197,7 +201,7 @@ def main():
     unfinished = (b.cluster / "disk-keys").read_text()
     assert json.loads(b.run("disk rotate-key -o json"))["finished"]
     assert b.accepts(old) == [False] and boots(b.etc, b.devices)
-    assert "add --new" in a.run("disk rotate-key")
+    assert "Done" in a.run("disk rotate-key") and "No key is made" in transcript[-1]
     assert "State rotated" in a.ask("disk key-status")
     until(lambda: "DiskKeyOld" not in a.ask("cluster alerts"), 120, "the end of the alert")
     host.stop()
