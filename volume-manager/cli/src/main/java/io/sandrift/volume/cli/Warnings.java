@@ -1,20 +1,17 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
+import java.util.List;
 
 /** Prints the warnings in an admin API response. They don't change the exit code. */
 public final class Warnings {
   private Warnings() {}
 
   /** Prints them after a table; other formats have them in the field {@code warnings}. */
-  public static void print(JsonNode answer, OutputFormat format, PrintWriter out) {
+  public static void print(List<String> warnings, OutputFormat format, PrintWriter out) {
     if (format == OutputFormat.table) {
-      answer
-          .path("warnings")
-          .forEach(
-              warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning.asText())));
+      warnings.forEach(warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning)));
       out.flush();
     }
   }
