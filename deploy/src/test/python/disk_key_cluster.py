@@ -1,6 +1,8 @@
-"""Changes the disk key of two machines with the real commands, while a host writes.
+"""Changes the disk key with the real commands. The argument chooses the case:
 
-The command is killed, a machine is reinstalled before its turn, and ZooKeeper is lost afterwards.
+  two-machines   a host writes, the command is killed, a machine is reinstalled before its turn, and ZooKeeper is lost
+  system-disk    the only system disk is lost halfway, and later gets a key file from before the change
+
 Each machine has its own mounts, its own /etc, and loop devices on image files.
 """
 
@@ -12,6 +14,7 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import threading
 import time
 import zipfile
@@ -92,6 +95,15 @@ class Machine:
             f"cluster {words} --name {self.name} --address {self.address} --disks {','.join(self.devices)} -y"
         )
 
+    def reinstall(self):
+        self.switch_off()
+        shutil.rmtree(self.home)
+        self.install()
+
+    def unmount(self, disk):
+        assert self.enter("umount", "--lazy", f"{self.home}/disks/{disk}").returncode == 0
+        until(lambda: "missing: is" in self.ask("disk list"), 120, "the release of the disk")
+
     def stored_keys(self):
         return [line for line in (self.cluster / "disk-keys").read_text().split() if line[0] != "{"]
 
@@ -145,14 +157,18 @@ def join(machine, a):
     machine.set_up("join " + json.loads(a.run("cluster token -o json"))["token"])
 
 
+def save(name, keys):
+    Path(tmp, name).write_text(keys)
+    Path(tmp, name).chmod(0o600)
+
+
 def return_old_disk(machine, old, new):
     """Makes the machine's disk one that was away during the rotation, and mounts it again."""
     (key_file,) = machine.etc.glob("sandrift/disks/*.key")
     assert key_file.read_text() == new
     run(CRYPTSETUP, "luksChangeKey", *QUICK, f"--key-file={key_file}", *machine.devices, f"{tmp}/old.key")
     assert machine.accepts(old) == [True]
-    assert machine.enter("umount", "--lazy", f"{machine.home}/disks/d1").returncode == 0
-    until(lambda: "missing: is" in machine.ask("disk list"), 120, "the release of the disk")
+    machine.unmount("d1")
     machine.run(f"disk mount {machine.devices[0]} --key-file {tmp}/old.key")
 
 
@@ -164,7 +180,7 @@ def contents(data):
     return gzip.decompress(data) if data.startswith(b"\x1f\x8b") else data
 
 
-def main():
+def two_machines():
     a, b = Machine("a", "127.0.0.1", 2), Machine("b", "127.0.0.2", 1)
     a.set_up("init --encrypt")
     host = Host(json.loads(a.ask(f"volume create db --size {4 * MiB} --replicas 1 --open -o json"))["target"])
@@ -177,8 +193,7 @@ def main():
     assert "save the new disk key" in a.ask(f"disk add {spare} -y", 4)
     new, kept = a.run("disk key").split()
     assert kept == old and not any(a.accepts(new))
-    Path(tmp, "old.key").write_text(old)
-    Path(tmp, "old.key").chmod(0o600)
+    save("old.key", old)
     a.ask(f"disk add {spare} -y --key-file {tmp}/old.key")
     assert a.accepts(new) == [False, False, True] and a.accepts(old) == [True, True, False]
 
@@ -186,14 +201,12 @@ def main():
         interrupt_after(steps)
         a.run("disk rotate-key", -signal.SIGKILL, interruptible())
         assert boots(a.etc, a.devices)
-    assert "on b" in a.run("disk rotate-key")
+    assert "on b" in a.run("disk rotate-key") and "stolen since then" in transcript[-1]
     assert boots(a.etc, a.devices) and not any(a.accepts(old))
     assert status(a)["servers"][1] == {"name": "b", "rotated": False, "oldKeyDisks": ["d1"]}
     until(lambda: "DiskKeyOld" in a.ask("cluster alerts"), 120, "the alert")
 
-    b.switch_off()
-    shutil.rmtree(b.home)
-    b.install()
+    b.reinstall()
     until(lambda: " down " in a.ask("cluster members"), 120, "the loss of b")
     assert "all machines must run" in a.run("disk rotate-key --new", 4)
     join(b, a)
@@ -230,16 +243,56 @@ def main():
     b.switch_off()
     os.kill(int((a.cluster / "zookeeper.pid").read_text()), signal.SIGKILL)
     shutil.rmtree(a.cluster / "zookeeper")
-    a.run("cluster recover --new-ensemble --yes --is-off b")
+    a.run("cluster recover --new-ensemble --yes")
+    # Without the catalog, nothing says that b exists and needs the old key.
+    for words in "disk rotate-key", "disk rotate-key --new":
+        assert "cluster recover" in a.run(words, 1) and a.stored_keys() == [newest, new]
+    a.ask("cluster recover --yes --is-off b")
     until(lambda: a.attempt("disk key-status").returncode == 0, 180, "the restart of a")
     assert a.stored_keys() == [newest, new]
     assert json.loads(a.run("disk rotate-key -o json"))["waitingServers"] == ["b"]
     assert a.stored_keys() == [newest, new] and all(a.accepts(newest)) and boots(a.etc, a.devices)
 
 
+def system_disk():
+    a = Machine("a", "127.0.0.1", 2)
+    a.set_up("init --encrypt")
+    a.ask(f"volume create db --size {4 * MiB} --replicas 1")
+    spare = Path(f"/proc/{a.mounts.pid}/root{a.home}/disks/d1/sandrift/saved-catalog.v1")
+    until(lambda: b"/volumes/" in gzip.decompress(spare.read_bytes()), 60, "the saved catalog")
+    a.run("disk rotate-key", 4)
+    save("both.key", a.run("disk key"))
+    new, old = a.stored_keys()
+    crypttab = a.etc / "crypttab"
+    crypttab.write_text(crypttab.read_text().rstrip() + ",key-slot=0\n")
+    assert "the boot may need its old key" in a.run("disk rotate-key", 1)
+    assert a.accepts(new) == [True, False] and a.accepts(old) == [False, True]
+
+    a.reinstall()
+    a.run(f"disk mount {' '.join(a.devices)} --force --key-file {tmp}/both.key")
+    a.run(f"cluster init --name a --address {a.address}")
+    a.ask("cluster recover --accept-loss --yes")
+    assert "Recovered 1 volume" in transcript[-1]
+    until(lambda: a.attempt("disk key-status").returncode == 0, 180, "the restart of a")
+    assert status(a)["state"] == "original"
+    a.run("disk rotate-key", 4)
+    a.run("disk key")
+    assert "Done" in a.run("disk rotate-key")
+    (newest,) = a.run("disk key").split()
+    assert all(a.accepts(newest)) and not any(a.accepts(new) + a.accepts(old))
+
+    save("newest.key", newest)
+    for key_file in a.etc.glob("sandrift/disks/*.key"):
+        key_file.write_text(old)
+    a.unmount("d1")
+    assert not boots(a.etc, a.devices)
+    a.run(f"disk mount --key-file {tmp}/newest.key")
+    assert boots(a.etc, a.devices) and a.stored_keys() == [newest]
+
+
 print("logs and images:", tmp, flush=True)
 try:
-    main()
+    {"two-machines": two_machines, "system-disk": system_disk}[sys.argv[1]]()
 finally:
     for each in machines:
         each.switch_off()

@@ -42,6 +42,11 @@ class DiskKeyRotationIT {
 
   @Test
   void aClusterChangesItsKeyWhileAHostWrites() throws Exception {
-    PythonScripts.run(directory, "disk_key_cluster.py").expectSuccess();
+    PythonScripts.run(directory, "disk_key_cluster.py two-machines").expectSuccess();
+  }
+
+  @Test
+  void theSavedKeysOpenAllDisksAfterTheLossOfTheOnlySystemDisk() throws Exception {
+    PythonScripts.run(directory, "disk_key_cluster.py system-disk").expectSuccess();
   }
 }

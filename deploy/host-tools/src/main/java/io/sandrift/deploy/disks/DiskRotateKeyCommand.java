@@ -98,7 +98,10 @@ final class DiskRotateKeyCommand implements Runnable {
       if (known.rotation() == null || wantsNewKey) {
         requireReady(client, server);
         known.beginRotation(client, Instant.now());
-        local.tell("Made a new disk key."); } else { explainReuse(local, client, known.rotation()); }
+        local.tell("Made a new disk key.");
+      } else {
+        local.tell(describeReuse(known.rotation()));
+      }
       // The lock keeps other runs here from reporting, so no later rotation can retire the key
       // that this run is giving the disks.
       try (Closeable alone = disks.files.lock()) {
@@ -107,16 +110,15 @@ final class DiskRotateKeyCommand implements Runnable {
     }
   }
 
-  /** Keeps an administrator from taking a check of the last rotation for the answer to a new theft. */
-private static void explainReuse(LocalMachine local, CuratorFramework client, DiskKeyRotation rotation) {
-  if (rotation.finishedAt() != null) {
-    local.tell("No key is made, because the key was changed before; this only checks the disks. To change it again, add --new.");
-  } else if (!RevokedMachines.includeAllFormer(client, LocalMachine.require(new RosterZnodes(client)).roster())) {
-    local.tell("Note: a machine has left or was reinstalled. If it was stolen, run 'sandrift cluster rotate-keys', and then this command with --new.");
+  /** Keeps an administrator from taking an earlier rotation for the answer to a later theft. */
+  private static String describeReuse(DiskKeyRotation rotation) {
+    return rotation.finishedAt() == null
+        ? "Continuing with the key of %s. A machine that was stolen since then knows it; in that case, start again with --new."
+            .formatted(rotation.startedAt())
+        : "No key is made, because the key was changed before; this only checks the disks. To change it again, add --new.";
   }
-}
 
-private void requireReady(CuratorFramework client, ServerDisks server) {
+  private void requireReady(CuratorFramework client, ServerDisks server) {
     EnsembleState ensemble = LocalMachine.require(new RosterZnodes(client));
     boolean trustsFormer =
         !keepsAuthority && !RevokedMachines.includeAllFormer(client, ensemble.roster());
