@@ -32,6 +32,7 @@ final class ReadsByName {
           "deploy.demo.Narrator",
           "deploy.devices.DeviceScan",
           "deploy.devices.DiskLabelReader",
+          "deploy.devices.LuksHeader",
           "deploy.images.Checkpoint",
           "deploy.images.export.ExportHeader",
           "deploy.images.format.QemuImg",

@@ -118,6 +118,30 @@ class DashboardTroubleIT {
 
   @Test
   @Order(0)
+  void theDisksShowAnUnfinishedChangeOfTheirKey() throws Exception {
+    dashboard.open("/nowhere");
+    // These servers have no encrypted disks.
+    browser.script(
+        """
+        const real = fetch;
+        const servers = [{ name: "server-2", rotated: false, oldKeyDisks: ["data-dir"] }];
+        globalThis.fetch = async (path, options) =>
+          String(path).endsWith("/v1/disk-key")
+            ? Response.json({ state: "rotating", summary: "server-2 is left", servers })
+            : real(path, options);
+        """);
+    try {
+      dashboard.open("/servers");
+
+      dashboard.awaitText("#page", "The disk key is being changed: server-2 is left.");
+      assertThat(dashboard.text("#page")).containsOnlyOnce("old key");
+    } finally {
+      browser.go("about:blank");
+    }
+  }
+
+  @Test
+  @Order(0)
   @Tag("S11")
   void anOpenVolumeWithChapSaysThatHostsNeedTheSecret() throws Exception {
     Map<String, Object> chap = Map.of("user", "ann", "secret", "twelve-or-more-characters");
