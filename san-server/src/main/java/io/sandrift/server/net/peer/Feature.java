@@ -22,7 +22,10 @@ public enum Feature {
   SINGLE_SIGN_ON(10),
 
   /** A server forwards its audit log to channels, and keeps a copy of another server's. */
-  AUDIT_FORWARDING(10);
+  AUDIT_FORWARDING(10),
+
+  /** A server reports the progress of a rotation of the disk key, and raises its alert. */
+  DISK_KEY_ROTATION(10);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =
