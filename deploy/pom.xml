@@ -106,7 +106,7 @@
               <skip>${assembly.skipAssembly}</skip>
               <classifier>sources</classifier>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>org.jscsi</includeGroupIds>
+              <includeGroupIds>org.jscsi,org.ow2.asm</includeGroupIds>
             </configuration>
           </execution>
         </executions>
