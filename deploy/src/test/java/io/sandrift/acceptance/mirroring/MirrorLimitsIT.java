@@ -1,12 +1,15 @@
 package io.sandrift.acceptance.mirroring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.OldSnapshots;
 import io.sandrift.acceptance.backup.BackupSite;
 import io.sandrift.load.AtLimit;
 import io.sandrift.volume.lineage.LineageLimits;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
@@ -54,6 +57,28 @@ class MirrorLimitsIT extends PairedSitesFixture {
     west.run("mirror demote full --yes");
     east.run("mirror promote full");
     east.assertHolds(last, written);
+  }
+
+  /** The second command does what the mirror's leader does with a closing that takes long. */
+  @Test
+  @Timeout(300)
+  void aSlowDemotionSucceedsIfSomebodyElseTakesTheFinalPoint() throws Exception {
+    List<String> volumes = IntStream.range(0, 16).mapToObj(i -> "slow" + i).toList();
+    for (String volume : volumes) {
+      east.run("volume create " + volume + " --size 8MiB --partitions 1");
+    }
+    east.run("mirror create slow " + String.join(" ", volumes) + " --to west --every 1h");
+    addSnapshots(east, volumes, LineageLimits.MAX_SNAPSHOTS);
+
+    CompletableFuture<String> first =
+        CompletableFuture.supplyAsync(() -> east.run("mirror demote slow --yes"));
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> east.run("mirror status slow").matches("(?s).*(closing|demoted).*"));
+    east.run("mirror demote slow --yes");
+
+    assertThat(first.get()).contains("demoted");
   }
 
   @Test

@@ -75,11 +75,31 @@ public final class RoleChanges {
               mirror,
               now -> source.withCurrentVolumes(now).in(MirrorRules.demote(now.site()), site.now()));
     }
-    Mirror closed = mirror.is(MirrorRole.CLOSING) ? finish(mirror) : mirror;
+    Mirror closed = mirror.is(MirrorRole.CLOSING) ? finishClosing(mirror) : mirror;
     Mirror refreshed = peer.tryRefresh(closed).orElse(closed);
     return refreshed.is(MirrorRole.STANDBY)
         ? new StandbyGuard(site, records).saveUsersData(refreshed)
         : refreshed;
+  }
+
+  /**
+   * The mirror's leader also finishes a closing that takes long, and whoever began last takes the
+   * final point. So this waits for the other, since a new attempt would interrupt that one in turn.
+   */
+  private Mirror finishClosing(Mirror closing) {
+    long deadline = System.nanoTime() + FINAL_POINT_TIMEOUT.toNanos();
+    try {
+      return finish(closing);
+    } catch (MirrorException e) {
+      while (e.reason() == MirrorException.Reason.SUPERSEDED && System.nanoTime() - deadline < 0) {
+        LockSupport.parkNanos(FINAL_POINT_PAUSE.toNanos());
+        Mirror now = records.current(closing);
+        if (now.generation() != closing.generation()) {
+          return now;
+        }
+      }
+      throw e;
+    }
   }
 
   /** Makes this site active without losing a write. The other site must be demoted. */
