@@ -296,6 +296,9 @@ class AlertRulesIT {
             volume.write((long) units.getAndIncrement() << 16, ByteBuffer.wrap(DATA, 0, 1 << 16));
             Thread.sleep(500);
           });
+    } finally {
+      // Beside the other tests' volumes, it can keep a store nearly full.
+      run("volume delete growing --yes --force");
     }
   }
 
