@@ -1,4 +1,4 @@
-# Sourced by debian-package, getting-started and kernel-initiator: a whole Debian 12 with systemd, emulated by QEMU. Defines
+# Sourced by the scripts that need a whole Debian 12 with systemd, emulated by QEMU; guests.sh runs several. Defines
 #   make_image          makes the guest's disk in $cache, unless it is there
 #   boot [OPTION...]    starts the guest from a new copy of that disk, with the files of $work/media in its /media,
 #                       and two blank disks, /dev/vdc and /dev/vdd; the options are for QEMU
