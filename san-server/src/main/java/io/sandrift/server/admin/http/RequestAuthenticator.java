@@ -55,16 +55,6 @@ public final class RequestAuthenticator {
 
   private final Map<EventStream, Listener> streams = new ConcurrentHashMap<>();
 
-  /** An authenticator without single sign-on. */
-  public RequestAuthenticator(
-      InetAddress listening,
-      boolean asksForToken,
-      Users users,
-      @Nullable String firstToken,
-      InstantSource clock) {
-    this(listening, asksForToken, users, SignInTokens.NONE, firstToken, clock);
-  }
-
   /**
    * @param listening where the API listens
    * @param asksForToken whether a loopback address asks for tokens too; others always do

@@ -96,7 +96,7 @@ class AdminSecurityTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            new RequestAuthenticator(loopback, true, users, FIRST, () -> now),
+            new RequestAuthenticator(loopback, true, users, SignInTokens.NONE, FIRST, () -> now),
             new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
             RequestLimits.DEFAULTS,
             List.of(new Thing(), new UsersResource(users, () -> now)));
@@ -345,7 +345,7 @@ class AdminSecurityTest {
             new AdminServer(
                 new InetSocketAddress(loopback, 0),
                 null,
-                new RequestAuthenticator(loopback, false, users, null, InstantSource.fixed(NOW)),
+                new RequestAuthenticator(loopback, false, users, SignInTokens.NONE, null, InstantSource.fixed(NOW)),
                 new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
                 RequestLimits.DEFAULTS,
                 List.of(new Thing()));
