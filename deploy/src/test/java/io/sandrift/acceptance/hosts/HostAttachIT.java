@@ -18,10 +18,13 @@ import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.recovery.CatalogCheck.Result;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -240,6 +243,42 @@ class HostAttachIT {
     one.alone(0, "detach", volume);
 
     assertThat(attachedHosts()).isEmpty();
+  }
+
+  @Test
+  void aTokenMayComeFromStandardInput() throws IOException {
+    one.withInput(token("") + "\n", 0, "attach", "-");
+
+    assertThat(attachedHosts()).hasSize(1);
+  }
+
+  @Test
+  void anotherSecretOnStandardInputIsRefusedAndNotShown() {
+    assertThat(one.withInput("secret\n", 2, "attach", "-"))
+        .contains("holds no token")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void onlyTheFirstAttachReportsAChange() throws IOException {
+    assertThat(one.reportsChange()).isTrue();
+    assertThat(one.reportsChange()).isFalse();
+  }
+
+  @Test
+  void aRepeatThatMountsAgainReportsAChange() throws IOException {
+    one.mount(0, "--format", "ext4");
+    REAL.run("umount", one.point.toString());
+
+    assertThat(one.reportsChange()).isTrue();
+  }
+
+  @Test
+  void aRepeatThatRestoresTheLineInFstabReportsAChange() throws IOException {
+    one.mount(0, "--format", "ext4");
+    Files.writeString(one.fstab, FSTAB);
+
+    assertThat(one.reportsChange()).isTrue();
   }
 
   @Test
@@ -496,6 +535,21 @@ class HostAttachIT {
                   Stream.of(command, volume, "--admin", cluster.server(1).admin()),
                   Stream.of(options))
               .toArray(String[]::new));
+    }
+
+    boolean reportsChange() throws IOException {
+      String said = mount(0, "--format=ext4", "--output=json");
+      return Json.MAPPER.readTree(said.substring(said.indexOf('{'))).get("changed").asBoolean();
+    }
+
+    String withInput(String input, int exitCode, String... words) {
+      InputStream usual = System.in;
+      System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+      try {
+        return alone(exitCode, words);
+      } finally {
+        System.setIn(usual);
+      }
     }
 
     /** Without the address of a server. */

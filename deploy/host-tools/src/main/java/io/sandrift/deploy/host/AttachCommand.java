@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  sandrift host attach TOKEN --format ext4 --mount /srv/db",
+      "  sandrift host attach - --mount /srv/db <token.txt",
       "  sandrift host attach db:monday --mount /mnt/monday",
       "  sandrift host attach images --shared --read-only --mount /srv/images",
       "  sandrift host attach raw -o json | jq -r .device"
@@ -89,6 +90,7 @@ final class AttachCommand extends HostVolumeCommand {
       earlier.ifPresent(volume::requireOwn);
       earlier.ifPresent(volume::claim);
       String point = mountPoint(volume, earlier.map(Attachment::mountPoint).orElse(""));
+      HostVolume.State before = volume.state(point);
       Attachment attachment =
           !volume.isSnapshot()
               ? allow(volume, earlier)
@@ -96,7 +98,8 @@ final class AttachCommand extends HostVolumeCommand {
                   ? earlier.get()
                   : SnapshotAccess.begin(volume, originOf(volume), shared);
       try {
-        print(volume, attachment, use(volume, attachment, point), point);
+        HostDisks.Disk disk = use(volume, attachment, point);
+        print(volume, attachment, disk, point, !volume.state(point).equals(before));
       } catch (HostFailure failure) {
         throw new CommandFailure(
             ExitCode.FAILURE,
@@ -275,7 +278,12 @@ final class AttachCommand extends HostVolumeCommand {
     return disk;
   }
 
-  private void print(HostVolume volume, Attachment attachment, HostDisks.Disk disk, String point) {
+  private void print(
+      HostVolume volume,
+      Attachment attachment,
+      HostDisks.Disk disk,
+      String point,
+      boolean isChanged) {
     ObjectNode result =
         Json.MAPPER
             .createObjectNode()
@@ -283,7 +291,8 @@ final class AttachCommand extends HostVolumeCommand {
             .put("host", attachment.host())
             .put("device", attachment.device())
             .put("mountPoint", point.isEmpty() ? null : point)
-            .put("atBoot", volume.returnsAtBoot());
+            .put("atBoot", volume.returnsAtBoot())
+            .put("changed", isChanged);
     disk.portals().forEach(result.putArray("portals")::add);
     shared.print(
         result,

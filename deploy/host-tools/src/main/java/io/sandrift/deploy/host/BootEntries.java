@@ -78,6 +78,18 @@ final class BootEntries {
         .anyMatch(line -> entry.matcher(line).matches() && !isOurs(line));
   }
 
+  /** Whether {@link #add} has nothing to add. */
+  boolean areComplete(String point) throws IOException {
+    return Files.exists(unitFile())
+        && isEnabled()
+        && (point.isEmpty() || fstab.entries().stream().anyMatch(this::isOurs));
+  }
+
+  private boolean isEnabled() {
+    return host.run(Duration.ofSeconds(30), List.of("systemctl", "is-enabled", unit)).exitCode()
+        == 0;
+  }
+
   /** A line that exists is kept, with the options that an administrator has added. */
   void add(Attachment attachment, String type) throws IOException {
     writeUnit();
@@ -97,8 +109,7 @@ final class BootEntries {
   void renew() throws IOException {
     if (isPossible() && Files.exists(unitFile())) {
       writeUnit();
-      if (host.run(Duration.ofSeconds(30), List.of("systemctl", "is-enabled", unit)).exitCode()
-          == 0) {
+      if (isEnabled()) {
         host.run("systemctl", "enable", "--no-reload", unit);
       }
       host.run("systemctl", "daemon-reload");

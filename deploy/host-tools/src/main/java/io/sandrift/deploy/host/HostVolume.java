@@ -12,12 +12,14 @@ import io.sandrift.deploy.linux.ShortHash;
 import io.sandrift.deploy.linux.TargetQueries;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Manages one volume's iSCSI sessions and mount on this host. Every step is idempotent. */
 final class HostVolume {
@@ -56,6 +58,22 @@ final class HostVolume {
     this.mounts = new Mounts(host);
     this.fileSystems = new FileSystems(host, state + "/formatting", ADVICE);
     this.key = "sandrift-host-" + ShortHash.of(name);
+  }
+
+  /**
+   * What {@code host attach} can change on this host.
+   *
+   * @param fileSystemBytes 0 if the volume isn't mounted
+   */
+  record State(Set<String> portals, String sectors, long fileSystemBytes, boolean hasBootEntries) {}
+
+  State state(String point) throws IOException {
+    Optional<HostDisks.Disk> disk = disks.find(key);
+    return new State(
+        Set.copyOf(disk.map(HostDisks.Disk::portals).orElse(List.of())),
+        disk.flatMap(its -> host.read("/sys/class/block/" + its.device() + "/size")).orElse(""),
+        disk.flatMap(its -> mountOf(its, point)).isPresent() ? new File(point).getTotalSpace() : 0,
+        boot.areComplete(point));
   }
 
   boolean isSnapshot() {

@@ -5,9 +5,11 @@ import io.sandrift.server.node.member.HostToken;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.files.TextFile;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +27,7 @@ abstract class HostVolumeCommand implements Runnable {
       hideParamSyntax = true,
       paramLabel = "VOLUME[:NAME]",
       description =
-          "A volume or a snapshot. To attach, also a token from 'sandrift attachment token'.")
+          "A volume or a snapshot. To attach, also a token from 'sandrift attachment token'; - reads it from standard input, where other users can't see it.")
   private List<String> words = new ArrayList<>();
 
   private final Function<String, HostVolume> volumes;
@@ -40,6 +42,16 @@ abstract class HostVolumeCommand implements Runnable {
   Optional<HostToken> token() {
     String typed = String.join(" ", words);
     return HostToken.looksLikeToken(typed) ? Optional.of(HostToken.parse(typed)) : Optional.empty();
+  }
+
+  private static String readToken() throws IOException {
+    String text = TextFile.read(Path.of("-"));
+    if (!HostToken.looksLikeToken(text)) {
+      // It may be another secret, so it isn't quoted.
+      throw new CommandFailure(
+          ExitCode.USAGE, "standard input holds no token from 'sandrift attachment token'");
+    }
+    return text;
   }
 
   private String name() {
@@ -65,6 +77,9 @@ abstract class HostVolumeCommand implements Runnable {
   @Override
   public final void run() {
     try {
+      if (words.equals(List.of("-"))) {
+        words = List.of(readToken());
+      }
       run(volumes.apply(name()));
     } catch (AccessDeniedException e) {
       throw new CommandFailure(
