@@ -74,6 +74,19 @@ subtest 'an active disk is kept while it is open, and grows' => sub {
     is attached_to($disk), q{}, 'once closed, it is detached with its idle snapshots';
 };
 
+# Proxmox deactivates a disk as soon as qemu-img has filled it, and frees it if that fails.
+subtest 'a disk that udev is still probing is released' => sub {
+    my $disk = allocate(215);
+    activate('a', $disk);
+    node('a')->begin_probe(path_of('a', $disk));
+    deactivate('a', $disk);
+    is attached_to($disk), q{}, 'it is deactivated';
+    activate('a', $disk);
+    node('a')->begin_probe(path_of('a', $disk));
+    on('a')->free_image('san', $scfg, $disk);
+    is_deeply on('a')->list_images('san', $scfg, 215), [], 'it is freed';
+};
+
 subtest 'a migration fences nobody, and a recovery does' => sub {
     my $disk = allocate(200);
     my $line = "scsi0: san:$disk,size=1M";

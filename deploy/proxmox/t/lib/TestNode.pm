@@ -67,7 +67,7 @@ sub run ($self, $program, @words) {
     push $self->{commands}->@*, $line;
     return $self->_iscsiadm(@words) if $program eq 'iscsiadm';
     return $self->_multipathd(@words) if $program eq 'multipathd';
-    return (0, q{}) if $program eq 'udevadm';
+    return $self->_settle if $program eq 'udevadm';
     return $self->_remove_map($words[-1]) if $program eq 'dmsetup';
     my ($device) = $line =~ m{\Async\ /dev/(.+)}x or die "unexpected: $line\n";
     my $login = first { $_->{device} eq $device || $_->{map} eq $device } $self->logins;
@@ -75,6 +75,17 @@ sub run ($self, $program, @words) {
     return (1, 'Input/output error') if $self->{flush_fails};
     return (0, q{}) if (stat $file)[9] == 0;
     return $self->_qemu($login, qw(qemu-img convert -n -f raw --target-image-opts), $file, _image($login));
+}
+
+# Opens a disk, as udev does after a write. It stays open until somebody waits for udev.
+sub begin_probe ($self, $path) {
+    open $self->{probe}, '<', $path or die "$path: $!\n";    ## no critic (RequireBriefOpen)
+    return;
+}
+
+sub _settle ($self) {
+    delete $self->{probe};
+    return (0, q{});
 }
 
 # As the upgrade to Proxmox VE 9 does.

@@ -17,7 +17,10 @@ my $NO_SUCH_RECORD = 21;
 my $NO_SUCH_PROGRAM = 127;
 my $APPEAR_SECONDS = 20;
 
-# udev opens a disk for a moment after its last writer has closed it.
+# udev probes a disk after its last writer has closed it. That takes long if the node or the cluster is busy.
+my $UDEV_SECONDS = 40;
+
+# A process that was told to close a disk may need a moment for that.
 my $CLOSE_SECONDS = 3;
 
 # Without multipath, I/O waits for the cluster instead of failing.
@@ -94,8 +97,11 @@ sub await_size ($self, $iface, $bytes) {
 }
 
 sub is_open ($self, $iface) {
+    my $host = $self->{host};
     my $device = $self->_device($iface) or return 0;
-    return !$self->{host}->await($CLOSE_SECONDS, sub { !$self->{host}->is_open($device) });
+    return 0 if !$host->is_open($device);
+    $host->run(qw(udevadm settle), "--timeout=$UDEV_SECONDS");
+    return !$host->await($CLOSE_SECONDS, sub { !$host->is_open($device) });
 }
 
 # Returns when the node's cached writes have arrived. Unlike blockdev, sync tells of those that failed.
