@@ -345,7 +345,8 @@ class AdminSecurityTest {
             new AdminServer(
                 new InetSocketAddress(loopback, 0),
                 null,
-                new RequestAuthenticator(loopback, false, users, SignInTokens.NONE, null, InstantSource.fixed(NOW)),
+                new RequestAuthenticator(
+                    loopback, false, users, SignInTokens.NONE, null, InstantSource.fixed(NOW)),
                 new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
                 RequestLimits.DEFAULTS,
                 List.of(new Thing()));

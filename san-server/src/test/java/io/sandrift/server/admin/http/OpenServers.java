@@ -54,6 +54,7 @@ final class OpenServers {
   }
 
   static RequestAuthenticator authenticator(InetAddress listening) {
-    return new RequestAuthenticator(listening, false, NO_USERS, SignInTokens.NONE, null, InstantSource.system());
+    return new RequestAuthenticator(
+        listening, false, NO_USERS, SignInTokens.NONE, null, InstantSource.system());
   }
 }

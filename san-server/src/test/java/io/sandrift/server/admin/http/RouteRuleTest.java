@@ -53,7 +53,8 @@ class RouteRuleTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            new RequestAuthenticator(loopback, true, users, SignInTokens.NONE, null, InstantSource.system()),
+            new RequestAuthenticator(
+                loopback, true, users, SignInTokens.NONE, null, InstantSource.system()),
             new MutationHandler(entry -> {}, "alpha", InstantSource.system()),
             RequestLimits.DEFAULTS,
             List.of(new Ruled()));
