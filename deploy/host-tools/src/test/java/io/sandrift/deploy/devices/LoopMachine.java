@@ -1,5 +1,7 @@
 package io.sandrift.deploy.devices;
 
+import static org.awaitility.Awaitility.await;
+
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
 import java.io.IOException;
@@ -55,8 +57,11 @@ final class LoopMachine implements Host, AutoCloseable {
   String newDevice() {
     String image = directory.resolve("image" + devices.size()).toString();
     real.run("truncate", "--size=400M", image);
-    devices.add(real.run("losetup", "--find", "--show", image).strip());
-    return devices.get(devices.size() - 1);
+    String device = real.run("losetup", "--find", "--show", image).strip();
+    devices.add(device);
+    // Another test's losetup that wanted the same device keeps it open until it tries again.
+    await().pollDelay(Duration.ZERO).until(() -> DeviceUsers.find(real, device).isEmpty());
+    return device;
   }
 
   @Override
