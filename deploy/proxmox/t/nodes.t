@@ -168,6 +168,42 @@ subtest 'a closed disk keeps its session until its cached writes have arrived' =
     deactivate('b', $disk);
 };
 
+# As Proxmox asks for it after a copy.
+sub size_after_failed_writes ($disk) {
+    local node('a')->{flush_fails} = 1;
+    return scalar on('a')->volume_size_info($scfg, 'san', $disk);
+}
+
+subtest 'a copy with failed writes fails before Proxmox can delete the source' => sub {
+    my $disk = allocate(231);
+    activate('a', $disk);
+    refused sub { my $size = size_after_failed_writes($disk); $size / 1024 }, qr/copy\ is\ incomplete/x,
+        'it has no size';
+    is node('a')->{ended}, undef, 'Proxmox can clean up';
+    is size_after_failed_writes($disk), $MIB, 'later questions flush nothing';
+    deactivate('a', $disk);
+};
+
+subtest 'a task that ignores the size of such a copy is ended' => sub {
+    my $disk = allocate(232);
+    activate('a', $disk);
+    my $other_program = opened('a', $disk);
+    size_after_failed_writes($disk);
+    close $other_program;
+    like delete node('a')->{ended}, qr/copy\ is\ incomplete/x, 'it says why';
+    deactivate('a', $disk);
+};
+
+subtest 'a copy that a running guest has switched to never fails' => sub {
+    my $disk = allocate(229);
+    activate('a', $disk);
+    my $guest = opened('a', $disk);
+    local $0 = 'kvm';
+    is size_after_failed_writes($disk), $MIB, 'Proxmox can save the new configuration';
+    close $guest;
+    deactivate('a', $disk);
+};
+
 subtest "a snapshot's broken session doesn't keep its disk" => sub {
     my $disk = allocate(228);
     on('a')->volume_snapshot($scfg, 'san', $disk, 'one');

@@ -22,6 +22,8 @@ sub new ($class, $name) {
 }
 
 sub name ($self) { return $self->{name} }
+sub is_task ($self) { return 1 }
+sub end_task ($self, $why) { return $self->{ended} = $why }
 sub has_quorum ($self) { return $self->{quorum} }
 sub is_online ($self, $node) { return !$self->{offline}{$node} }
 

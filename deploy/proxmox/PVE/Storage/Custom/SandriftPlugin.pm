@@ -11,6 +11,7 @@ use List::Util qw(max min);
 use PVE::Storage::Custom::Sandrift::Activation;
 use PVE::Storage::Custom::Sandrift::Api;
 use PVE::Storage::Custom::Sandrift::Catalog;
+use PVE::Storage::Custom::Sandrift::FailedCopy;
 use PVE::Storage::Custom::Sandrift::Host;
 use PVE::Storage::Custom::Sandrift::Records;
 use PVE::Storage::Custom::Sandrift::Stream;
@@ -33,6 +34,10 @@ my %FEATURES = (
     rename => { current => 1 },
     sparseinit => { base => 1, current => 1 },
 );
+
+# The process that has created each disk, until Proxmox has asked for the disk's size. A task
+# inherits these from its daemon.
+my %creators;
 
 push @PVE::Storage::Plugin::SHARED_STORAGE, type();    ## no critic (ProhibitPackageVars)
 
@@ -237,6 +242,7 @@ sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
         $scfg->{'sandrift-locality'} ? (locality => $scfg->{'sandrift-locality'}) : (),
         multipath => $scfg->{'sandrift-multipath'} ? JSON::true : JSON::false,
     );
+    $creators{"$storeid:$name"} = $$ if $class->host->is_task;
     return $name;
 }
 
@@ -247,7 +253,13 @@ sub free_image ($class, $storeid, $scfg, $volname, @) {
 }
 
 sub volume_size_info ($class, $scfg, $storeid, $volname, $timeout = undef, @) {
-    my ($catalog, undef, $name) = $class->_open($storeid, $scfg, $volname);
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $is_new = (delete $creators{"$storeid:$name"} // 0) == $$;
+
+    # A guest that has switched to the copy sees its own errors, and must get its new configuration.
+    if ($is_new && $activation->is_active_without_guest && !eval { $activation->flush; 1 }) {
+        return PVE::Storage::Custom::Sandrift::FailedCopy->new($class->host, $@);
+    }
     my $disk = $catalog->disk($name, timeout => $timeout || $LIST_SECONDS);
     return wantarray ? ($disk->{bytes}, 'raw', $disk->@{qw(used base created)}) : $disk->{bytes};
 }

@@ -90,6 +90,14 @@ sub forget ($self) {
     return $self->_locked(sub { $self->_close_all });
 }
 
+sub is_active_without_guest ($self) {
+    return $self->is_active && !$self->{initiator}->has_guest($self->_iface(undef));
+}
+
+sub flush ($self) {
+    return $self->_locked(sub { $self->_flush });
+}
+
 sub await_size ($self, $bytes) {
     return $self->_locked(sub {
         $self->{initiator}->await_size($self->_iface(undef), $bytes) if $self->is_active;

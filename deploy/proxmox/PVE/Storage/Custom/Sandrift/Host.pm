@@ -9,6 +9,7 @@ use Fcntl qw(:flock O_CREAT O_EXCL O_NONBLOCK O_RDONLY O_TRUNC O_WRONLY);
 use File::Basename qw(dirname);
 use File::Path qw(make_path);
 use IPC::Open3 qw(open3);
+use POSIX qw(_exit);
 use Time::HiRes qw(sleep time);
 
 use PVE::Cluster;
@@ -33,6 +34,17 @@ sub has_quorum ($self) {
 sub is_online ($self, $node) {
     my $members = PVE::Cluster::get_members() // {};
     return !$self->has_quorum || grep { lc eq $node && $members->{$_}{online} } keys %$members;
+}
+
+# Whether this process is a task of Proxmox, and no daemon.
+sub is_task ($self) {
+    return PVE::RESTEnvironment->can('is_worker') && PVE::RESTEnvironment->is_worker;
+}
+
+# Ends this process in a way that no eval catches. Proxmox shows the last line as the task's result.
+sub end_task ($self, $why) {
+    syswrite STDERR, "TASK ERROR: $why\n";
+    return _exit(1);
 }
 
 sub path ($self, $path) {
@@ -135,16 +147,22 @@ sub is_open ($self, $device) {
     } elsif ($! == EBUSY) {
         return 1;
     }
+
+    # multipathd keeps every disk open.
+    return scalar grep { $_ ne 'multipathd' } $self->programs_using($device);
+}
+
+# The names of the processes that have a device open, or one of its partitions.
+sub programs_using ($self, $device) {
+    my $path = $self->path("/dev/$device");
     my $partition = $device =~ /\d\z/x ? q{} : '\d*';
+    my @programs;
     for my $pid ($self->names('/proc', qr/\d+/x)) {
         my @files =
             map { readlink($self->path("/proc/$pid/fd/$_")) // () } $self->names("/proc/$pid/fd", qr/\d+/x);
-        next if !grep { /\A\Q$path\E$partition\z/x } @files;
-
-        # multipathd keeps every disk open.
-        return 1 if $self->text("/proc/$pid/comm") ne 'multipathd';
+        push @programs, $self->text("/proc/$pid/comm") if grep { /\A\Q$path\E$partition\z/x } @files;
     }
-    return 0;
+    return @programs;
 }
 
 sub _prepared ($self, $path) {

@@ -104,6 +104,12 @@ sub is_open ($self, $iface) {
     return !$host->await($CLOSE_SECONDS, sub { !$host->is_open($device) });
 }
 
+# Whether the process of a virtual machine has the disk open.
+sub has_guest ($self, $iface) {
+    my $device = $self->_device($iface) or return 0;
+    return any { /\A(?:kvm|qemu-system|swtpm)/x } $self->{host}->programs_using($device);
+}
+
 # Returns when the node's cached writes have arrived. Unlike blockdev, sync tells of those that failed.
 sub flush ($self, $iface) {
     my $host = $self->{host};
