@@ -51,6 +51,10 @@ public final class LocalHost implements Host {
   /** The output goes to files, so that a program which hangs in the kernel holds no thread. */
   @Override
   public Result run(Duration limit, List<String> command) {
+    return run(command.get(0), limit, command);
+  }
+
+  private static Result run(String name, Duration limit, List<String> command) {
     try {
       Path output = Files.createTempFile("sandrift-csi", ".out");
       Path errors = Files.createTempFile("sandrift-csi", ".err");
@@ -65,7 +69,7 @@ public final class LocalHost implements Host {
         if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
           process.destroyForcibly();
           throw HostFailure.temporary(
-              command.get(0)
+              name
                   + " has not finished in "
                   + limit.toSeconds()
                   + " s; check that the node reaches the Sandrift servers");
@@ -76,7 +80,7 @@ public final class LocalHost implements Host {
         Files.delete(errors);
       }
     } catch (IOException e) {
-      throw HostFailure.permanent(command.get(0) + " can't be run: " + e.getMessage());
+      throw HostFailure.permanent(name + " can't be run: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw HostFailure.temporary("the driver is stopping");
@@ -90,7 +94,7 @@ public final class LocalHost implements Host {
   public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
     if (!isInContainer) {
       // env ends with 127 if there is no such program.
-      return run(limit, Stream.concat(Stream.of("env"), command.stream()).toList());
+      return run(command.get(0), limit, Stream.concat(Stream.of("env"), command.stream()).toList());
     }
     String pid = oldest(daemon).orElse("1");
     Optional<String> program =
@@ -114,7 +118,7 @@ public final class LocalHost implements Host {
         new ArrayList<>(
             List.of("nsenter", "--target", pid, "--mount", "--net", "--ipc", "--", program.get()));
     entering.addAll(command.subList(1, command.size()));
-    return run(limit, entering);
+    return run(command.get(0), limit, entering);
   }
 
   @Override
