@@ -15,6 +15,8 @@ x-server: &server
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+  # Servers find faulty links by pings. Docker allows those by default, and Podman doesn't.
+  sysctls: {net.ipv4.ping_group_range: 10001 10001}
   tmpfs: ["/tmp:size=256m,mode=1777"]
   stop_grace_period: 60s
   depends_on: [zookeeper-1, zookeeper-2, zookeeper-3]

@@ -1,5 +1,5 @@
 # Three servers. Initiators log in at the pods' own addresses, which they must reach: from pods and nodes of this cluster, or
-# from outside where pod addresses are routed. docs/tasks/install.md says more.
+# from outside where pod addresses are routed. docs/tasks/servers-in-kubernetes.md says more.
 apiVersion: v1
 kind: Service
 metadata:
@@ -72,7 +72,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: sandrift
 ---
-# Initiators come from anywhere; what administers and what joins the servers stays inside the namespace.
+# Initiators may come from anywhere. The other ports admit the pods of this namespace, and the admin API also the CSI driver.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -94,6 +94,15 @@ spec:
       ports:
         - port: peer
         - port: admin
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: kube-system
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: sandrift-csi-controller
+      ports:
+        - port: admin
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -107,7 +116,7 @@ spec:
   replicas: 3
   podManagementPolicy: Parallel
   updateStrategy:
-    # Drain, then delete the pod, one after the other: docs/tasks/upgrade.md.
+    # Drain, then delete the pod, one after the other: docs/tasks/servers-in-kubernetes.md.
     type: OnDelete
   selector:
     matchLabels:

@@ -101,15 +101,21 @@ spec:
               containerPort: 2888
             - name: election
               containerPort: 3888
+          # A member is in the quorum when a connection to or from port 2888 (0B48) is established. Its port for clients opens
+          # long before that, because the others must first learn its new address.
           readinessProbe:
-            tcpSocket:
-              port: client
+            exec:
+              command: [grep, -qsE, ":0B48( [0-9A-F:]+)? 01 ", /proc/net/tcp, /proc/net/tcp6]
             periodSeconds: 5
+            timeoutSeconds: 5
+            successThreshold: 2
+          # It listens at port 2281 (08E9). ZooKeeper would log an error for each probe that connects without TLS.
           livenessProbe:
-            tcpSocket:
-              port: client
+            exec:
+              command: [grep, -qsE, ":08E9 [0:]+ 0A ", /proc/net/tcp, /proc/net/tcp6]
             initialDelaySeconds: 30
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 6
           resources:
             requests:

@@ -20,10 +20,12 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -52,6 +54,7 @@ class ManifestsTest {
           "read_only",
           "cap_drop",
           "security_opt",
+          "sysctls",
           "tmpfs",
           "stop_grace_period",
           "depends_on",
@@ -102,6 +105,16 @@ class ManifestsTest {
       Object networks = service.get("networks");
       assertThat(networks instanceof Map<?, ?> map ? map.keySet() : (List<?>) networks)
           .isSubsetOf(compose.map("networks").keys());
+    }
+  }
+
+  @Test
+  void serversInComposeMayPing() throws Exception {
+    for (Node server : servers().values()) {
+      String group = server.text("user").split(":", -1)[1];
+
+      assertThat(server.get("sysctls"))
+          .isEqualTo(Map.of("net.ipv4.ping_group_range", group + " " + group));
     }
   }
 
@@ -263,8 +276,9 @@ class ManifestsTest {
       assertThat(container.map("securityContext").get("allowPrivilegeEscalation")).isEqualTo(false);
       for (String probe : List.of("readinessProbe", "livenessProbe")) {
         Node how = container.map(probe);
-        Node at = how.get("httpGet") != null ? how.map("httpGet") : how.map("tcpSocket");
-        assertThat(ports(container)).containsKey(at.text("port"));
+        if (how.get("exec") == null) {
+          assertThat(ports(container)).containsKey(how.map("httpGet").text("port"));
+        }
       }
       Set<String> volumes = new TreeSet<>();
       pod.map("spec").maps("volumes").forEach(volume -> volumes.add(volume.text("name")));
@@ -295,6 +309,53 @@ class ManifestsTest {
         }
       }
     }
+  }
+
+  @Test
+  void theCsiControllerIsAdmittedToTheAdminApi() throws Exception {
+    String label = "app.kubernetes.io/name";
+    assertThat(named("NetworkPolicy", "sandrift").map("spec").maps("ingress"))
+        .anySatisfy(
+            rule -> {
+              assertThat(rule.list("ports")).isEqualTo(List.of(Map.of("port", "admin")));
+              Node from = rule.maps("from").get(0);
+              assertThat(from.map("namespaceSelector").map("matchLabels").values())
+                  .isEqualTo(Map.of("kubernetes.io/metadata.name", "kube-system"));
+              String name = from.map("podSelector").map("matchLabels").text(label);
+              assertThat(KUBERNETES.resolve("csi/chart/templates/controller.yaml"))
+                  .content()
+                  .contains("labels: {" + label + ": " + name + "}");
+            });
+  }
+
+  @Test
+  void theCertificateHasTheNameThatOtherNamespacesUse() throws Exception {
+    String name = "sandrift-portal.sandrift.svc";
+
+    assertThat(KUBERNETES.resolve("make-secrets")).content().contains("," + name + ",");
+    assertThat(Path.of("../docs/tasks/servers-in-kubernetes.md"))
+        .content()
+        .contains("https://" + name + ":8480");
+  }
+
+  /** The lines are from /proc/net/tcp, where the state 01 is established and 0A is listening. */
+  @ParameterizedTest
+  @CsvSource({
+    "only listens for clients, 0: 00000000:08E9 00000000:0000 0A 0, false",
+    "takes part in an election, 0: 0402000A:AC86 0403000A:0F30 01 0, false",
+    "waits for followers, 0: 00000000:0B48 00000000:0000 0A 0, false",
+    "has lost its leader, 0: 0402000A:AC86 0403000A:0B48 06 0, false",
+    "follows, 0: 0402000A:AC86 0403000A:0B48 01 0, true",
+    "leads, 0: 0403000A:0B48 0402000A:AC86 01 0, true"
+  })
+  void aZooKeeperIsReadyOnlyInAQuorum(String state, String socket, boolean isReady)
+      throws Exception {
+    List<?> grep =
+        container(statefulSet("zookeeper")).map("readinessProbe").map("exec").list("command");
+
+    assertThat(Pattern.compile((String) grep.get(2)).matcher(socket).find())
+        .as(state)
+        .isEqualTo(isReady);
   }
 
   @Test
