@@ -12,10 +12,10 @@
 # Wants $cache, $work, and mount and network namespaces of its own, because the machines' shells ask for no password.
 # The script fills in "number", and may change the settings below it.
 
-declare -A number=()       # by machine: the last part of its address, from 10 to 99
-declare -A qemu_options=() # by machine: further options for QEMU, without spaces in them
-clock_rate=1               # below 1, the machines' clocks run slower, so that timeouts can keep their defaults; needs faketime
+declare -A number=() # by machine: the last part of its address, from 10 to 99
+clock_rate=1         # below 1, the machines' clocks run slower, so that timeouts can keep their defaults; needs faketime
 memory=2G
+kernel_options=''    # further ones, for all machines
 
 on() { guest=192.0.2.${number[$1]} guest "$2"; }
 say() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
@@ -24,8 +24,8 @@ say() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
 
 in_image() { # DISK: runs the shell script of the standard input in it
   # shellcheck disable=SC2016 # the inner shell expands them
-  unshare --mount sh -ec 'mount -o loop "$0" /mnt
-    exec unshare --pid --fork --root /mnt --mount-proc env -i PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive sh -e' "$1"
+  architecture=$architecture unshare --mount bash -ec "$(declare -f as_architecture)"'; mount -o loop "$0" /mnt
+    as_architecture unshare --pid --fork --root /mnt --mount-proc env -i PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive sh -e' "$1"
 }
 
 copy_into() { # DISK FILE...: into its /root
@@ -109,17 +109,17 @@ switch_on() {
   [[ $clock_rate == 1 ]] || clock=("FAKETIME=+0 x$clock_rate" 'LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1')
   for machine; do
     [[ -e $work/$machine.system ]] || cp --sparse=always "$work/image" "$work/$machine.system"
-    read -ra options <<<"${qemu_options[$machine]:-}"
+    options=()
     for disk in "$machine"-{1,2,3}; do
       [[ ! -e $work/$disk.disk ]] || options+=(-drive "$(drive "$disk")" -device "$(device "$disk")")
     done
-    env "${clock[@]}" qemu-system-x86_64 -accel tcg -rtc "base=$now" -m "$memory" -nodefaults -display none \
+    env "${clock[@]}" "${qemu[@]}" -accel tcg -rtc "base=$now" -m "$memory" -nodefaults -display none \
       -daemonize -pidfile "$work/$machine.pid" -serial "file:$work/$machine.log" -monitor "unix:$work/$machine.monitor,server,nowait" \
       -drive "file=$work/$machine.system,format=raw,if=virtio,cache=unsafe" -device virtio-scsi-pci "${options[@]}" \
       -netdev "tap,id=net,ifname=to-$machine,script=no,downscript=no" -device virtio-rng-pci \
       -device "virtio-net-pci,netdev=net,romfile=,mac=02:00:00:00:00:${number[$machine]}" \
       -kernel "$debian/vmlinuz" -initrd "$debian/boot/initrd" \
-      -append "root=/dev/vda rw console=ttyS0 quiet no_timer_check tsc=reliable clocksource=tsc mitigations=off norandmaps cryptomgr.notests systemd.hostname=$machine"
+      -append "root=/dev/vda rw console=$console quiet no_timer_check tsc=reliable clocksource=tsc mitigations=off norandmaps cryptomgr.notests systemd.hostname=$machine $kernel_options"
   done
   for machine; do eventually on "$machine" true; done
 }

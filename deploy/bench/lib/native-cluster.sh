@@ -6,7 +6,6 @@
 #   plug_in NAME ADDRESS           makes a network namespace on the switch
 #   at SERVER ARGUMENT...          runs sandrift there
 #   api PATH [BODY [OPTION...]]    asks a server that runs
-#   within SECONDS COMMAND...      waits until the command succeeds
 #   server_of VOLUME ADDRESS       where the session from this address is
 #   move VOLUME ADDRESS SERVER     moves that session, unless it is there
 #   lose SERVER KILL|STOP          kills or hangs it; bring_back ends that, and waits for all copies
@@ -14,7 +13,7 @@
 # Wants $root, $cache, $hold, and $logs, which may be empty. SANDRIFT and SANDRIFT_LIB name another build than this tree's.
 
 sandrift=${SANDRIFT:-$root/deploy/bin/sandrift}
-portal=192.0.2.100 lost='' loss=''
+portal=192.0.2.100 await_pause=2 lost='' loss=''
 declare -A address=([a]=192.0.2.11 [b]=192.0.2.12) other=([a]=b [b]=a)
 
 isolate() {
@@ -37,14 +36,6 @@ finish() {
   for name in $(ip netns list | cut -d' ' -f1); do signal "$name" KILL; done
   umount --quiet --lazy "$work/lower" || true
   rm -rf --one-file-system "$work"
-}
-
-within() {
-  local deadline=$((SECONDS + $1))
-  until "${@:2}" >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || { echo "${0##*/}: no success within $1 s: ${*:2}" >&2; return 1; }
-    sleep 2
-  done
 }
 
 block() {
@@ -76,7 +67,7 @@ form_cluster() {
     plug_in $server "${address[$server]}"
     start_server $server
   done
-  within 600 holds cluster '.health == "ok" and (.servers | length) == 2'
+  await 600 holds cluster '.health == "ok" and (.servers | length) == 2'
 }
 
 api() { ip netns exec "${other[${lost:-b}]}" curl -sS --fail-with-body -m 60 --noproxy '*' ${2:+--json "$2"} "${@:3}" "http://127.0.0.1:8480/v1/$1"; }
@@ -89,7 +80,7 @@ server_of() { session_of "$1" "$2" | jq -er .server; }
 is_at() { [[ $(server_of "$1" "$2") == "$3" ]]; }
 move() {
   is_at "$@" || api "sessions/$(session_of "$1" "$2" | jq -r .id)/move" "{\"to\": \"$3\"}" >/dev/null
-  within 60 is_at "$@"
+  await 60 is_at "$@"
 }
 
 signal() { ip netns pids "$1" 2>/dev/null | xargs -r kill "-$2" 2>/dev/null || true; }
@@ -100,5 +91,5 @@ lose() {
 bring_back() {
   if [[ $loss == STOP ]]; then signal "$lost" CONT; else start_server "$lost"; fi
   lost=''
-  within 300 is_healthy
+  await 300 is_healthy
 }

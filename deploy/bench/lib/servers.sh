@@ -4,12 +4,11 @@
 #                           added disks (unless the script sets disks=0), and servers use TLS between them
 #   stop                    stops all servers, the last one first
 #   seed COUNT REPLICAS one ID...        stops them, and adds empty volumes vol-00001... until there are COUNT
-#   await SECONDS COMMAND   waits until the command succeeds
 #   admin, api, url SERVER VOLUME        where the first server's admin API is, and a volume through a server's portal
 #   create_volumes LAST [FIRST]          creates the volumes v1, v2, ... of 1 GiB each, with $PARTITIONS partitions if that is set; needs curl
 #   use_volumes FIRST LAST MIB leave|stay|verify writes 4 KiB in each of their first MiBs; see UseVolumes.java
 #   median, column FILE N   of the numbers on standard input; of a file's column
-# and ends all servers, and leaves nothing behind, when the script ends. Wants $sandrift and $directory.
+# and what waiting.sh does. It ends all servers, and leaves nothing behind, when the script ends. Wants $sandrift and $directory.
 
 command -v jq >/dev/null || { echo "${0##*/}: jq is missing; apt-get install jq" >&2; exit 1; }
 "$sandrift" --version >/dev/null # builds it if need be, before anything is timed
@@ -38,14 +37,8 @@ finish() {
 }
 trap finish EXIT
 
-await() {
-  local left=$(($1 * 10)); shift
-  until "$@" >/dev/null 2>&1; do
-    ((left-- > 0)) || { echo "${0##*/}: no success within the time: $*" >&2; cat "$work"/*.log >&2; exit 1; }
-    sleep 0.1
-  done
-}
-
+# shellcheck source=deploy/bench/lib/waiting.sh
+. "${BASH_SOURCE[0]%/*}/waiting.sh"
 . "${BASH_SOURCE[0]%/*}/tls.sh"
 use_tls
 zookeeper=127.0.0.1:$((20000 + RANDOM % 20000))

@@ -29,7 +29,7 @@ switch_on() {
     echo $! >"$work/$machine.pid"
     disown
   done
-  for machine; do within 900 on "$machine" true; done
+  for machine; do await 900 on "$machine" true; done
 }
 
 cut_power() {
