@@ -171,7 +171,8 @@ subtest 'a closed disk keeps its session until its cached writes have arrived' =
 # As Proxmox asks for it after a copy.
 sub size_after_failed_writes ($disk) {
     local node('a')->{flush_fails} = 1;
-    return scalar on('a')->volume_size_info($scfg, 'san', $disk);
+    my $size = eval { on('a')->volume_size_info($scfg, 'san', $disk) };
+    return $size;
 }
 
 subtest 'a copy with failed writes fails before Proxmox can delete the source' => sub {
