@@ -62,7 +62,7 @@ class GuidesTest {
               .collect(Collectors.joining("|", "(", ")[a-z.-]*: (?![A-Z]+$).+")));
 
   /** Options of Helm and of Proxmox VE. */
-  private static final Set<String> OTHER_OPTIONS = Set.of("--set", "--sandrift-adopt");
+  private static final Set<String> OTHER_OPTIONS = Set.of("--set", "--sandrift-adopt", "--delete");
 
   /** Variables that aren't settings: the launchers', the commands' and the tests'. */
   private static final Set<String> OTHER_VARIABLES =
