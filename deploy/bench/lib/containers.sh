@@ -1,14 +1,15 @@
 # Sourced by proofs/compose and proofs/servers-in-kubernetes, which run a release's image from the manual's text. Defines
 #   unpack_release               unpacks the tar.gz into $cache/unpacked
 #   make_zookeeper_image         writes a stand-in for the image zookeeper:3.9 to $cache/zookeeper.tar
-#   enter_namespaces COMMAND...  runs the command as the first process of new namespaces, and then exits
-#   commands PAGE TEXT           prints the page's first block of commands that contains the text
-#   typed PAGE TEXT [SED]        runs that block in this shell, after the sed script has filled in its placeholders
+#   typed PAGE TEXT [SED]        runs the page's first block of commands with that text, after the sed script has filled in its placeholders
 #   health                       prints the cluster's health, and how many servers take sessions
 #   $writer_script               a host's endless writes, as a shell script that takes a disk and the directory $told
 #   prepare_writer               makes that directory
 #   verify WHAT                  has the writer compare the whole disk with what it wrote, and prints an "ok" line
 # Wants $release, $cache, and builder and export_image from k8s/images.sh.
+
+# shellcheck source=deploy/bench/lib/manual.sh
+. "${BASH_SOURCE[0]%/*}/manual.sh"
 
 fail() { echo "${0##*/}: $1" >&2; exit 1; }
 
@@ -76,30 +77,16 @@ END
     --entrypoint '["/docker-entrypoint.sh"]' --cmd 'zkServer.sh start-foreground'
 )
 
-enter_namespaces() {
-  group=$(mktemp -d "$(findmnt -n -f -t cgroup2 -o TARGET)/sandrift-bench.XXXXXX")
-  trap 'find "$group" -depth -type d -delete' EXIT
-  trap : INT TERM # waits for the namespaces to end
-  (
-    echo $BASHPID >"$group/cgroup.procs"
-    IN_NAMESPACE=yes exec unshare --net --uts --ipc --cgroup --pid --kill-child --mount-proc "$@"
-  )
-  exit
-}
-
 api_get() { # PATH: much cheaper than starting sandrift
   curl -fsS --max-time 30 --cacert "$SANDRIFT_ADMIN_CA" -H "Authorization: Bearer ${SANDRIFT_TOKEN:-$(<"$SANDRIFT_TOKEN_FILE")}" "$SANDRIFT_ADMIN$1"
 }
 health() { api_get /v1/cluster | jq -r '"\(.health) \([.servers[] | select(.health == "ok" and .maintenanceUntil == null)] | length)"'; }
 
-commands() {
-  TEXT=$2 awk -v RS= '/^    \$ / && index($0, ENVIRON["TEXT"]) { print; found = 1; exit } END { exit !found }' "$1" | sed 's/^    \$ //'
-}
 typed() {
-  local block
-  block=$(commands "$1" "$2" | sed "${3:-}") || fail "$1 has no commands with '$2'"
-  echo "$block" >>"$work/typed.log"
-  eval "$block" >>"$work/typed.log" 2>&1
+  local commands
+  commands=$(block "$1" "$2" | sed -e 's/^\$ //' -e "${3:-}") || fail "$1 has no commands with '$2'"
+  echo "$commands" >>"$work/typed.log"
+  eval "$commands" >>"$work/typed.log" 2>&1
 }
 
 # Overwrites scattered blocks of 64 MiB with random data. Each synced block also goes into the file "expected". A writer that is

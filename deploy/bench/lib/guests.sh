@@ -9,6 +9,8 @@
 #   on MACHINE COMMANDS            runs shell commands there, as root, and fails if one of them does
 #   monitor MACHINE COMMAND        gives QEMU's monitor a command
 #   say TEXT                       prints a line with the time since the start
+#   ask PATH FILTER                whether an answer of the admin API passes, once machine a has run "cluster init"
+#   report_failure STATUS COMMAND PID   for the trap on exit. With $hold, it waits for Ctrl-C; PID is in the machines' network namespace
 # Wants $cache, $work, and mount and network namespaces of its own, because the machines' shells ask for no password.
 # The script fills in "number", and may change the settings below it.
 
@@ -16,9 +18,26 @@ declare -A number=() # by machine: the last part of its address, from 10 to 99
 clock_rate=1         # below 1, the machines' clocks run slower, so that timeouts can keep their defaults; needs faketime
 memory=2G
 kernel_options=''    # further ones, for all machines
+# shellcheck disable=SC2016 # machine a expands it
+admin_token='$(<admin-token)'
 
 on() { guest=192.0.2.${number[$1]} guest "$2"; }
 say() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
+
+ask() {
+  on a "cd /var/lib/sandrift-cluster; curl -sf -m 60 --cacert authority.pem --oauth2-bearer $admin_token https://192.0.2.${number[a]}:8480/v1/$1" |
+    jq -e "$2" >/dev/null
+}
+
+report_failure() {
+  local machine
+  (($1 != 0 && $1 != 130)) || return 0
+  say "FAILED at: $2"
+  [[ -n ${hold:-} ]] || return 0
+  for machine in "${!number[@]}"; do echo "A shell in $machine: nsenter --net --target $3 nc 192.0.2.${number[$machine]} 23"; done
+  trap : INT
+  sleep infinity || true
+}
 
 # ---- Images
 

@@ -9,7 +9,6 @@
 #   server_of VOLUME ADDRESS       where the session from this address is
 #   move VOLUME ADDRESS SERVER     moves that session, unless it is there
 #   lose SERVER KILL|STOP          kills or hangs it; bring_back ends that, and waits for all copies
-#   block PAGE PATTERN             prints the manual's indented block that has a line with this pattern
 # Wants $root, $cache, $hold, and $logs, which may be empty. SANDRIFT and SANDRIFT_LIB name another build than this tree's.
 
 sandrift=${SANDRIFT:-$root/deploy/bin/sandrift}
@@ -27,20 +26,12 @@ isolate() {
 
 finish() {
   local name
-  if (($1 != 0 && $1 != 130)); then
-    say "FAILED at: $2"
-    [[ -z $hold ]] || { echo "A guest's shell: nsenter --net --target $outer_pid nc 192.0.2.21 23"; trap : INT; sleep infinity || true; }
-  fi
+  report_failure "$1" "$2" "$outer_pid"
   [[ -z $logs ]] || { mkdir -p "$logs"; (cd "$work" && cp ./*.log "$logs") || true; }
   cut_power "${!number[@]}"
   for name in $(ip netns list | cut -d' ' -f1); do signal "$name" KILL; done
   umount --quiet --lazy "$work/lower" || true
   rm -rf --one-file-system "$work"
-}
-
-block() {
-  awk -v pattern="$2" '/^    / {text = text substr($0, 5) "\n"; if ($0 ~ pattern) found = 1; next}
-    found {exit} {text = ""} END {printf "%s", text; exit !found}' "$root/docs/$1"
 }
 
 # ---- The cluster

@@ -1,12 +1,5 @@
 # Sourced by kubernetes: its checks. Each begins and ends without claims.
 
-expect() { # SECONDS OUTPUT COMMAND...: waits until the command prints that
-  local deadline=$((SECONDS + $1)) output
-  until output=$("${@:3}" 2>&1 || true) && [[ $output == "$2" ]]; do
-    ((SECONDS < deadline)) || { echo "kubernetes: '${*:3}' gives '$output', and not '$2'" >&2; exit 1; }
-    sleep 1
-  done
-}
 count() { kubectl get "$1" "${@:3}" -o json | jq "[.items[] | select(${2:-true})] | length"; } # KINDS CONDITION OPTION...
 field() { kubectl get "$1" -o "jsonpath={$2}"; }
 apply() { kubectl create -f - >/dev/null; }

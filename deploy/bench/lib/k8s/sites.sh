@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by proofs/kubelet, after cluster.sh and guests.sh. A site, east or west, has Sandrift's servers, a Kubernetes control
-# plane, a native node for the CSI controller, and the emulated node SITE-node. Defines
+# Sourced by proofs/kubelet, after cluster.sh, guests.sh and manual.sh. A site, east or west, has Sandrift's servers, a Kubernetes
+# control plane, a native node for the CSI controller, and the emulated node SITE-node. Defines
 #   make_node_image             makes the emulated nodes' disk, with containerd, kubelet and the container images
 #   start_site                  starts all of the site, and installs the driver as the tutorial says
 #   start_server, kill_server SERVER
@@ -24,19 +24,9 @@ at() {
 
 # ---- The manual
 
-commands_of() { # PAGE HEADING: each with its prompt, and ended by a zero byte. A command continues on lines that are indented further.
-  awk -v heading="$2" '
-    { indent = match($0, /[^ ]/) }
-    depth && indent > depth { printf "\n%s", $0; next }
-    depth { printf "%c", 0; depth = 0 }
-    /^#+ / { inside = substr($0, index($0, " ") + 1) == heading }
-    inside && /^    +[a-z]*[#$] / { printf "%s", substr($0, indent); depth = indent }
-    END { if (depth) printf "%c", 0 }' "$root/docs/$1"
-}
-
 follow() (
   local commands line
-  mapfile -d '' commands < <(commands_of "$1" "$2" | sed -zE "${3:-}")
+  mapfile -d '' commands < <(commands_of "$root/docs/$1" "$2" | sed -zE "${3:-}")
   ((${#commands[@]}))
   say "--  $1: $2"
   for line in "${commands[@]}"; do
@@ -98,7 +88,7 @@ END
 
 make_node_image() {
   mkdir "$work/files"
-  sed -n '/^    devices {/,/^    }/s/^    //p' "$root/docs/tasks/mounting.md" >"$work/files/sandrift.conf"
+  block "$root/docs/tasks/mounting.md" 'vendor "SANDRIFT"' | sed -n '/^devices/,$p' >"$work/files/sandrift.conf"
   cat >"$work/files/config.toml" <<'END'
 version = 2
 [plugins."io.containerd.grpc.v1.cri"]
