@@ -108,13 +108,13 @@ final class ReplicatedPartition implements Stage {
 
   /**
    * Any failure sends the read to the primary. Snapshots are read only there, since this server may
-   * not know yet that one was deleted, and is being overwritten. A disk for which reads wait gets
-   * no more of them, or it would do most of its sessions' work.
+   * not know yet that one was deleted, and is being overwritten. A disk whose queue is full gets no
+   * more reads, or it would do most of its sessions' work.
    */
   private void readAsSecondary(BlockRequest request) {
     Disk disk = store.location().disk();
     SecondaryReads.Read read =
-        request.view().isWritable() && !disk.isSlow() && !disk.store().hasWaitingReads()
+        request.view().isWritable() && !disk.isSlow() && !disk.store().isBusyReading()
             ? replica.beginRead(request.epoch(), copy.rangeOf(request))
             : null;
     if (read == null) {

@@ -8,17 +8,10 @@ import java.util.List;
 /**
  * Sends short reads to the disk as asynchronous direct I/O while nearly all of them miss the page
  * cache. Filling the cache costs more processor time than the rest of such a read. An event loop
- * submits the reads of one iteration together, and completes them itself. Some reads still go
- * through the cache: they warm it, and show when it becomes useful again. Safe for all threads; a
- * lost counter update costs only time.
+ * submits the reads of one iteration together, and completes them itself. The reads that the {@link
+ * CacheSampler} picks still go through the cache. Safe for all threads.
  */
 final class DirectReads {
-  /** The cache counts as cold if at most {@link #FEW_HITS} of so many reads found their data. */
-  static final int WINDOW = 256;
-
-  private static final int FEW_HITS = WINDOW / 8;
-  private static final int SAMPLE_EVERY = 16;
-
   /** A read, for which no call throws. */
   interface Read {
     /** Returns whether it has added itself to the queue. */
@@ -29,14 +22,10 @@ final class DirectReads {
 
   private final EventLoopBatches<Read> batches;
 
-  private volatile boolean isCold;
+  private final CacheSampler sampler = new CacheSampler();
 
   /** Until then reads use the cache, because a loop had no queue. */
   private volatile long retryAtNanos = System.nanoTime();
-
-  private int tried;
-  private int hits;
-  private int offered;
 
   DirectReads(InlineIo inline) {
     this.batches =
@@ -45,12 +34,7 @@ final class DirectReads {
 
   /** Learns whether a read found its data in the cache. */
   void tried(boolean isHit) {
-    hits += isHit ? 1 : 0;
-    if (++tried >= WINDOW || hits > FEW_HITS) {
-      isCold = hits <= FEW_HITS;
-      tried = 0;
-      hits = 0;
-    }
+    sampler.tried(isHit);
   }
 
   /** Learns that a read couldn't be done directly, so the next ones use the cache. */
@@ -59,10 +43,11 @@ final class DirectReads {
   }
 
   boolean wantsNext() {
-    return isCold
-        && System.nanoTime() - retryAtNanos >= 0
-        && LoopDiskCalls.ofThisThread() != null
-        && ++offered % SAMPLE_EVERY != 0;
+    if (!sampler.isCold() || LoopDiskCalls.ofThisThread() == null) {
+      return false;
+    }
+    long now = System.nanoTime();
+    return now - retryAtNanos >= 0 && !sampler.picksNext(now);
   }
 
   /** Only for a loop's thread. */

@@ -56,10 +56,13 @@ public final class DiskHangDetector {
       ended.increment();
     }
 
-    /** Whether some of this work is in progress. */
     boolean isBusy() {
+      return inFlight() > 0;
+    }
+
+    long inFlight() {
       long endedNow = ended.sum(); // first, so that work which ends meanwhile hides no other
-      return begun.sum() != endedNow;
+      return begun.sum() - endedNow;
     }
 
     private boolean moves(long now, boolean isDeviceWriting, int stretch) {

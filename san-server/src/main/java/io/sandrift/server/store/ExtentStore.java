@@ -421,9 +421,11 @@ public final class ExtentStore implements AutoCloseable {
     return times;
   }
 
-  /** Whether reads miss the page cache, and some wait for the disk now. */
-  public boolean hasWaitingReads() {
-    return dispatcher.expectsMisses() && waitingReads().isBusy();
+  /** Whether reads miss the page cache, and one more would only wait behind the others. */
+  public boolean isBusyReading() {
+    // While all I/O is pooled, hits of the cache would make a slow disk look quick.
+    int depth = dispatcher.isInline() ? misses.usefulDepth() : 1;
+    return dispatcher.expectsMisses() && waitingReads().inFlight() >= depth;
   }
 
   /** See {@link LineageStore#isCacheTrusted}. */

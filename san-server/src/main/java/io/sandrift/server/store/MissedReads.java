@@ -21,8 +21,16 @@ final class MissedReads {
    */
   static final int MAX_BYTES = 64 << 10;
 
-  /** After a longer wait there are no batches, since they would hold finished reads back. */
+  /** After longer waits there are no batches, since they would hold finished reads back. */
   static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  /** The queue of a SATA SSD. */
+  static final int QUICK_DEPTH = 32;
+
+  /** A long wait adds so much to the disk's slowness, and a short one takes 1 from it. */
+  private static final int LONG_WAIT = 2;
+
+  private static final int MAX_SLOWNESS = 3 * LONG_WAIT;
 
   /** A read, which one of these calls ends. None throws. */
   interface Read {
@@ -40,7 +48,9 @@ final class MissedReads {
   private final Executor threads;
   private final Executor atOnce;
   private final LongSupplier nanoTime;
-  private volatile boolean isDiskQuick = true;
+
+  /** Grows with long waits, and shrinks with short ones. A lost update costs only time. */
+  private volatile int slowness;
 
   /**
    * @param atOnce for a slow disk's short reads. In a queue they would hold up its writes, and a
@@ -63,12 +73,18 @@ final class MissedReads {
     }
   }
 
+  /** One long wait proves nothing, since a thread may be descheduled at any time. */
   boolean isDiskQuick() {
-    return isDiskQuick;
+    return slowness <= LONG_WAIT;
+  }
+
+  /** How many reads the disk serves side by side. */
+  int usefulDepth() {
+    return isDiskQuick() ? QUICK_DEPTH : 1;
   }
 
   private void handOver(List<Read> reads) {
-    if (isDiskQuick) {
+    if (isDiskQuick()) {
       execute(threads, () -> serve(reads), reads);
     } else {
       reads.forEach(this::readAlone);
@@ -87,13 +103,14 @@ final class MissedReads {
 
   /** Gives a read a thread of its own. */
   void readAlone(Read read) {
-    execute(isDiskQuick || read.isLong() ? threads : atOnce, () -> await(read), List.of(read));
+    execute(isDiskQuick() || read.isLong() ? threads : atOnce, () -> await(read), List.of(read));
   }
 
   private void await(Read read) {
     long began = nanoTime.getAsLong();
     read.readWaiting();
-    isDiskQuick = nanoTime.getAsLong() - began <= QUICK_NANOS;
+    int change = nanoTime.getAsLong() - began > QUICK_NANOS ? LONG_WAIT : -1;
+    slowness = Math.max(0, Math.min(MAX_SLOWNESS, slowness + change));
   }
 
   private static void execute(Executor threads, Runnable work, List<Read> reads) {

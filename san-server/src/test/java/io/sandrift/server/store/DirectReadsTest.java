@@ -20,6 +20,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -151,6 +153,26 @@ class DirectReadsTest {
   }
 
   @Test
+  void aQuickDiskIsBusyOnlyWhenItsQueueIsFull() throws Exception {
+    miss();
+    List<CompletableFuture<byte[]>> reads = new ArrayList<>();
+
+    // No read ends during one task of the loop.
+    loops
+        .submit(
+            () -> {
+              while (!store.isBusyReading() && reads.size() < 100) {
+                reads.add(begin(reads.size()));
+              }
+            })
+        .get();
+
+    // Up to two of them are samples, which haven't missed the cache yet.
+    assertThat(reads).hasSizeBetween(MissedReads.QUICK_DEPTH, MissedReads.QUICK_DEPTH + 2);
+    assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(Duration.ofMinutes(1)));
+  }
+
+  @Test
   void aHungDirectReadIsNoticedAndHoldsNoLoop() throws Exception {
     miss();
     answers = new CompletableFuture<>();
@@ -182,9 +204,9 @@ class DirectReadsTest {
   @Test
   void readsReturnToACacheThatBeginsToPay() throws Exception {
     miss();
-    assertThat(wantedOf(160)).isEqualTo(150);
+    assertThat(wantedOf(1600)).isBetween(1500L, 1594L);
 
-    IntStream.range(0, DirectReads.WINDOW).forEach(i -> store.directReads().tried(i % 5 == 0));
+    IntStream.range(0, CacheSampler.WINDOW).forEach(i -> store.directReads().tried(i % 5 == 0));
 
     assertThat(wantedOf(160)).isZero();
   }
@@ -201,7 +223,7 @@ class DirectReadsTest {
   }
 
   private void miss() {
-    IntStream.range(0, DirectReads.WINDOW).forEach(i -> store.directReads().tried(false));
+    IntStream.range(0, CacheSampler.WINDOW).forEach(i -> store.directReads().tried(false));
   }
 
   private CompletableFuture<byte[]> submit(int unit) throws Exception {

@@ -9,14 +9,14 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 
 /** Lets a test see each call of an open file before it is made, and fail it. */
-final class InterceptedFiles {
-  interface Hook {
+public final class InterceptedFiles {
+  public interface Hook {
     void before(Path file, String method, Object[] arguments) throws IOException;
   }
 
   private InterceptedFiles() {}
 
-  static FileLayer of(FileLayer files, Hook hook) {
+  public static FileLayer of(FileLayer files, Hook hook) {
     return proxy(
         FileLayer.class,
         (self, method, arguments) -> {

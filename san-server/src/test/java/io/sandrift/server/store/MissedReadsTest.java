@@ -36,14 +36,47 @@ class MissedReadsTest {
     MissedReads misses =
         new MissedReads(
             inline, handOffs::add, atOnce::add, () -> clock.addAndGet(MissedReads.QUICK_NANOS + 1));
-    misses.readAlone(read("slow", false));
-    handOffs.remove().run();
+    for (int i = 0; i < 2; i++) {
+      misses.readAlone(read("slow", false));
+      handOffs.remove().run();
+    }
     missInOneTurn(misses, read("a", true), read("b", true));
 
     misses.readAlone(read("c", false));
     misses.readAlone(read("long", false));
     assertThat(atOnce).hasSize(3);
     assertThat(handOffs).hasSize(1);
+  }
+
+  @Test
+  void oneLongWaitDoesNotMakeADiskSlow() {
+    assertThat(depthAfter("L")).isEqualTo(MissedReads.QUICK_DEPTH);
+    assertThat(depthAfter("LssLssL")).isEqualTo(MissedReads.QUICK_DEPTH);
+  }
+
+  @Test
+  void aDiskThatIsQuickOnlyNowAndThenServesOneReadAtATime() {
+    assertThat(depthAfter("LL")).isEqualTo(1);
+    assertThat(depthAfter("LLLsLsLss")).isEqualTo(1);
+  }
+
+  @Test
+  void aSlowDiskIsQuickAgainAfterFourShortWaits() {
+    assertThat(depthAfter("L".repeat(100) + "sss")).isEqualTo(1);
+    assertThat(depthAfter("L".repeat(100) + "ssss")).isEqualTo(MissedReads.QUICK_DEPTH);
+  }
+
+  /** Each letter is a long or a short wait. */
+  private int depthAfter(String waits) {
+    AtomicLong clock = new AtomicLong();
+    AtomicLong step = new AtomicLong();
+    MissedReads misses =
+        new MissedReads(inline, Runnable::run, Runnable::run, () -> clock.addAndGet(step.get()));
+    for (int i = 0; i < waits.length(); i++) {
+      step.set(waits.charAt(i) == 'L' ? MissedReads.QUICK_NANOS + 1 : 0);
+      misses.readAlone(read("timed", false));
+    }
+    return misses.usefulDepth();
   }
 
   @Test

@@ -408,10 +408,12 @@ public final class ChecksummedFile implements ExtentFile {
 
   /**
    * Has the disk fetch the page of a block's checksum, which a write needs even if it knows the
-   * checksum.
+   * checksum. A write since the last sync has left that page in the cache.
    */
   public void prefetchChecksum(long position) {
-    checksums.prefetch(spanAt(position), 1);
+    if (!dataFile.isUnsynced(position)) {
+      checksums.prefetch(spanAt(position), 1);
+    }
   }
 
   /** Marks a region. Each change does so itself, but with locks held. */

@@ -4,6 +4,7 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.server.store.InterceptedFiles;
 import io.sandrift.server.store.file.CrashingFiles;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +74,25 @@ class ChecksummedFileTest {
     assertThat(file.readCached(ByteBuffer.allocate(2 * BLOCK), 0)).isFalse();
     assertThat(file.readCached(ByteBuffer.allocate(512), BLOCK + 512)).isFalse();
     assertThat(file.readCached(ByteBuffer.allocate(512), 512)).isTrue();
+  }
+
+  @Test
+  void aPageOfChecksumsIsFetchedOnlyIfNoUnsyncedWriteHasUsedIt() throws IOException {
+    AtomicInteger fetches = new AtomicInteger();
+    layer =
+        InterceptedFiles.of(
+            mortal,
+            (path, method, arguments) -> fetches.addAndGet(method.equals("advise") ? 1 : 0));
+    open(false);
+    write(0, BLOCK, 1);
+    fetches.set(0);
+
+    file.prefetchChecksum(BLOCK);
+    assertThat(fetches).hasValue(0);
+
+    file.sync();
+    file.prefetchChecksum(BLOCK);
+    assertThat(fetches).hasValue(1);
   }
 
   @Test
