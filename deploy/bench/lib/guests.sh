@@ -9,7 +9,7 @@
 #   on MACHINE COMMANDS            runs shell commands there, as root, and fails if one of them does
 #   monitor MACHINE COMMAND        gives QEMU's monitor a command
 #   say TEXT                       prints a line with the time since the start
-#   ask PATH FILTER                whether an answer of the admin API passes, once machine a has run "cluster init"
+#   api_says PATH FILTER           whether an answer of the admin API passes, once machine a has run "cluster init"
 #   report_failure STATUS COMMAND PID   for the trap on exit. With $hold, it waits for Ctrl-C; PID is in the machines' network namespace
 # Wants $cache, $work, and mount and network namespaces of its own, because the machines' shells ask for no password.
 # The script fills in "number", and may change the settings below it.
@@ -24,7 +24,7 @@ admin_token='$(<admin-token)'
 on() { guest=192.0.2.${number[$1]} guest "$2"; }
 say() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
 
-ask() {
+api_says() {
   on a "cd /var/lib/sandrift-cluster; curl -sf -m 60 --cacert authority.pem --oauth2-bearer $admin_token https://192.0.2.${number[a]}:8480/v1/$1" |
     jq -e "$2" >/dev/null
 }
