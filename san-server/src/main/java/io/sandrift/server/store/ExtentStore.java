@@ -423,9 +423,7 @@ public final class ExtentStore implements AutoCloseable {
 
   /** Whether reads miss the page cache, and one more would only wait behind the others. */
   public boolean isBusyReading() {
-    // While all I/O is pooled, hits of the cache would make a slow disk look quick.
-    int depth = dispatcher.isInline() ? misses.usefulDepth() : 1;
-    return dispatcher.expectsMisses() && waitingReads().inFlight() >= depth;
+    return dispatcher.expectsMisses() && waitingReads().inFlight() >= misses.usefulDepth();
   }
 
   /** See {@link LineageStore#isCacheTrusted}. */

@@ -39,7 +39,8 @@ final class MissedReads {
     /** Returns false, and doesn't end the read, if it would have to wait. */
     boolean readCached();
 
-    void readWaiting();
+    /** Returns false if the cache is known to have had the data. */
+    boolean readWaiting();
 
     void refuse();
   }
@@ -108,9 +109,10 @@ final class MissedReads {
 
   private void await(Read read) {
     long began = nanoTime.getAsLong();
-    read.readWaiting();
-    int change = nanoTime.getAsLong() - began > QUICK_NANOS ? LONG_WAIT : -1;
-    slowness = Math.max(0, Math.min(MAX_SLOWNESS, slowness + change));
+    if (read.readWaiting()) {
+      int change = nanoTime.getAsLong() - began > QUICK_NANOS ? LONG_WAIT : -1;
+      slowness = Math.max(0, Math.min(MAX_SLOWNESS, slowness + change));
+    }
   }
 
   private static void execute(Executor threads, Runnable work, List<Read> reads) {

@@ -103,14 +103,21 @@ final class StoreReads {
     }
 
     @Override
-    public void readWaiting() {
+    public boolean readWaiting() {
+      IoDispatcher dispatcher = store.dispatcher();
+      boolean asksCache = !wasTried && dispatcher.asksFirst();
+      if (asksCache && endWith(() -> readAtOnce(dispatcher, request))) {
+        return false;
+      }
+      boolean hasMissed = wasTried || asksCache;
       endWith(
           () ->
               io.read(
-                  store.dispatcher(),
+                  dispatcher,
                   request,
                   LineageStore.data(request),
-                  wasTried && isMapCached(request)));
+                  hasMissed && isMapCached(request)));
+      return true;
     }
 
     @Override

@@ -66,7 +66,12 @@ class MissedReadsTest {
     assertThat(depthAfter("L".repeat(100) + "ssss")).isEqualTo(MissedReads.QUICK_DEPTH);
   }
 
-  /** Each letter is a long or a short wait. */
+  @Test
+  void hitsOfTheCacheDoNotMakeASlowDiskQuick() {
+    assertThat(depthAfter("LL" + "h".repeat(100))).isEqualTo(1);
+  }
+
+  /** Each letter is a long wait, a short wait, or a hit of the cache. */
   private int depthAfter(String waits) {
     AtomicLong clock = new AtomicLong();
     AtomicLong step = new AtomicLong();
@@ -74,7 +79,7 @@ class MissedReadsTest {
         new MissedReads(inline, Runnable::run, Runnable::run, () -> clock.addAndGet(step.get()));
     for (int i = 0; i < waits.length(); i++) {
       step.set(waits.charAt(i) == 'L' ? MissedReads.QUICK_NANOS + 1 : 0);
-      misses.readAlone(read("timed", false));
+      misses.readAlone(read("timed", waits.charAt(i) == 'h'));
     }
     return misses.usefulDepth();
   }
@@ -113,8 +118,9 @@ class MissedReadsTest {
       }
 
       @Override
-      public void readWaiting() {
+      public boolean readWaiting() {
         ends.add(name + " waited");
+        return !isCached;
       }
 
       @Override

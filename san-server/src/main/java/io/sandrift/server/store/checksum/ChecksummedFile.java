@@ -411,7 +411,7 @@ public final class ChecksummedFile implements ExtentFile {
    * checksum. A write since the last sync has left that page in the cache.
    */
   public void prefetchChecksum(long position) {
-    if (!dataFile.isUnsynced(position)) {
+    if (!dataFile.isChanged(position)) {
       checksums.prefetch(spanAt(position), 1);
     }
   }

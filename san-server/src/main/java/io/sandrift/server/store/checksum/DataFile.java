@@ -65,6 +65,11 @@ final class DataFile {
     unsynced.add(ChecksummedFile.spanAt(position));
   }
 
+  /** Whether its span has changed since the last sync began. Takes no lock. */
+  boolean isChanged(long position) {
+    return unsynced.isChanged(ChecksummedFile.spanAt(position));
+  }
+
   boolean isUnsynced(long position) {
     return unsynced.contains(ChecksummedFile.spanAt(position));
   }

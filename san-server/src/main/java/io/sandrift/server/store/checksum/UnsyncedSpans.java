@@ -23,10 +23,14 @@ final class UnsyncedSpans {
 
   /** To be called after the change, so that a sync which takes the span covers it. */
   void add(int span) {
-    long bit = 1L << span;
-    if ((changed.get(span / Long.SIZE) & bit) == 0) {
-      changed.getAndUpdate(span / Long.SIZE, word -> word | bit);
+    if (!isChanged(span)) {
+      changed.getAndUpdate(span / Long.SIZE, word -> word | 1L << span);
     }
+  }
+
+  /** Whether it has changed since the last sync began. Takes no lock. */
+  boolean isChanged(int span) {
+    return (changed.get(span / Long.SIZE) & 1L << span) != 0;
   }
 
   /** Returns what is to be passed to {@link #synced}. */
@@ -45,7 +49,6 @@ final class UnsyncedSpans {
   }
 
   synchronized boolean contains(int span) {
-    return (changed.get(span / Long.SIZE) & 1L << span) != 0
-        || syncing.stream().anyMatch(spans -> spans.get(span));
+    return isChanged(span) || syncing.stream().anyMatch(spans -> spans.get(span));
   }
 }
