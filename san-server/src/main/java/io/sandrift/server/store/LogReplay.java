@@ -64,8 +64,7 @@ enum LogReplay {
         LineageStore lineage = store.find(record.lineage()).orElse(null);
         if (lineage != null) {
           written.add(lineage);
-          require(
-              lineage.shared(record.unit(), () -> lineage.records().noteUnsynced(record.unit())));
+          require(lineage.shared(record.unit(), () -> lineage.records().adopt(record)));
         }
       }
     }

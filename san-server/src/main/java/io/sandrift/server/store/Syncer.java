@@ -393,8 +393,7 @@ final class Syncer implements AutoCloseable {
   }
 
   private static FileSync syncOfChecksums(SlotPool slots, int file) {
-    return new FileSync(
-        new DataFile(slots, file, true), () -> slots.file(file).upkeep().syncUnmarkedChecksums());
+    return new FileSync(new DataFile(slots, file, true), () -> slots.syncLoggedWrites(file));
   }
 
   private FileSync syncOf(SlotPool slots, int file) {

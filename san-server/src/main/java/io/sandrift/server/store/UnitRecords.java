@@ -10,6 +10,7 @@ import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
+import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
@@ -353,13 +354,26 @@ final class UnitRecords {
     }
   }
 
-  /** Has the next sync cover all of a unit, in which a killed process has applied logged writes. */
-  void noteUnsynced(long unit) throws RocksDBException {
+  /**
+   * Takes over a logged write that a killed process may have applied: counts its blocks, in
+   * whichever layer they are, and has the next sync cover all of its unit.
+   */
+  void adopt(LogRecord write) throws IOException, RocksDBException {
+    long unit = write.unit();
     VolumeSlots logged = slots.logged();
     slots.dirty().markMap();
     if (hasMainExtent(unit)) {
       logged.mark(mainExtent(unit), Patch.MAIN);
     }
-    layers(unit).ownSlots().forEach(slot -> logged.mark(UnitMap.NONE, slot));
+    UnitLayers layers = layers(unit);
+    layers.ownSlots().forEach(slot -> logged.mark(UnitMap.NONE, slot));
+    int end = write.isNotice() ? 0 : write.offset() + write.length();
+    for (int at = write.offset() - write.offset() % BlockMasks.BYTES;
+        at < end;
+        at += BlockMasks.BYTES) {
+      for (Patch patch : layers.patches(BlockMasks.grainOf(at)).values()) {
+        slots.restoreWrittenBlock(mainExtent(unit), patch.slot(), at);
+      }
+    }
   }
 }

@@ -358,6 +358,13 @@ final class VolumeSlots {
     }
   }
 
+  /** See {@link SlotPool#restoreWrittenBlock}. */
+  void restoreWrittenBlock(long mainExtent, int slot, int offset) throws IOException {
+    if (slot != Patch.NO_SLOT) {
+      pool(slot).restoreWrittenBlock(number(mainExtent, slot), within(slot, offset));
+    }
+  }
+
   /** Has the next sync cover a slot. */
   void mark(long mainExtent, int slot) {
     if (isLogged) {

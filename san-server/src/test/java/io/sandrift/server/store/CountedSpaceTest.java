@@ -71,6 +71,44 @@ class CountedSpaceTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(CrashingStore.End.class)
+  void loggedWritesAreCountedAfterACrashBeforeOrAfterTheirCheckpoint(CrashingStore.End end)
+      throws Exception {
+    Random random = new Random(7);
+    try (CrashingStore store = new CrashingStore(directory, UNIT)) {
+      for (int number = 0; number < 6; number += 2) {
+        store.openLog();
+        View first = new View(0, number, View.NOW, null);
+        View second = new View(0, number + 1, View.NOW, null);
+        store.withoutCheckpoints(
+            () -> {
+              writeAndOverwrite(store, first, random);
+              store.store.log().checkpoint();
+              writeAndOverwrite(store, first, random);
+              store.flush();
+              writeAndOverwrite(store, second, random);
+              assertCounted(store);
+              store.crashAfter(0);
+              store.write(second, 0, filled(BLOCK, 1));
+            });
+        store.restart(end, random);
+        assertCounted(store);
+      }
+    }
+  }
+
+  /** The replay after a kill skips the logged writes that were overwritten. */
+  private static void writeAndOverwrite(CrashingStore store, View view, Random random) {
+    for (int i = 0; i < 12; i++) {
+      int at = random.nextInt(2 * UNIT / BLOCK) * BLOCK;
+      store.writeDurably(view, at, filled(BLOCK, 1));
+      if (i % 3 == 0) {
+        store.write(view, at, filled(BLOCK, 2));
+      }
+    }
+  }
+
   private static void assertCounted(CrashingStore store) {
     await()
         .atMost(SOON)

@@ -351,7 +351,7 @@ public final class SlotPool implements Closeable {
     boolean isOverwrite = file(index).hasData(position, length);
     file(index).write(source, position, isLogged);
     requireNonNull(dirtyRegions.get(index)).wrote(position, length);
-    return isOverwrite ? 0 : noteWritten(slot, offset, length);
+    return isOverwrite ? 0 : noteWritten(slot, offset, length, isLogged);
   }
 
   /** See {@link ChecksummedFile#salvage}. */
@@ -381,7 +381,7 @@ public final class SlotPool implements Closeable {
       throws IOException {
     int length = source.remaining();
     fileOf(slot).writeSalvaged(source, position(slot) + offset, damaged);
-    return noteWritten(slot, offset, length);
+    return noteWritten(slot, offset, length, false);
   }
 
   /** Whether any of these whole blocks is known to be damaged. Reads nothing. */
@@ -427,7 +427,7 @@ public final class SlotPool implements Closeable {
   /** See {@link ChecksummedFile#replaceUnverified}. */
   public int replaceUnverified(long slot, int offset, ByteBuffer block) throws IOException {
     fileOf(slot).replaceUnverified(position(slot) + offset, block);
-    return noteWritten(slot, offset, BLOCK_BYTES);
+    return noteWritten(slot, offset, BLOCK_BYTES, false);
   }
 
   /** Whether a write to the slot would need no sync. */
@@ -609,6 +609,19 @@ public final class SlotPool implements Closeable {
         : (to - from) * BLOCK_BYTES - written(slot).bytes(inFile(slot), from, to);
   }
 
+  /** After a kill, for a block of an uncounted slot whose bit may have been only in memory. */
+  public void restoreWrittenBlock(long slot, int offset) throws IOException {
+    if (fileOf(slot).hasData(position(slot) + offset, BLOCK_BYTES)) {
+      noteWritten(slot, offset, BLOCK_BYTES, true);
+    }
+  }
+
+  /** Saves what logged writes have left in a file besides their data, before their records go. */
+  public void syncLoggedWrites(int fileIndex) throws IOException {
+    written((long) fileIndex * slotsPerFile).save();
+    file(fileIndex).upkeep().syncUnmarkedChecksums();
+  }
+
   public void syncWrittenBlocks() throws IOException {
     for (WrittenBlocks blocks : written.values()) {
       blocks.sync();
@@ -621,10 +634,12 @@ public final class SlotPool implements Closeable {
   }
 
   /** Without holes a slot counts whole, as it keeps the blocks of its former owners. */
-  private int noteWritten(long slot, int offset, int length) {
-    return hasHoles
-        ? written(slot).set(inFile(slot), offset / BLOCK_BYTES, blocksTo(offset + length), true)
-        : written(slot).set(inFile(slot), 0, blocksTo(slotBytes), true);
+  private int noteWritten(long slot, int offset, int length, boolean isLogged) {
+    int from = hasHoles ? offset / BLOCK_BYTES : 0;
+    int to = blocksTo(hasHoles ? offset + length : slotBytes);
+    return isLogged
+        ? written(slot).setLater(inFile(slot), from, to)
+        : written(slot).set(inFile(slot), from, to, true);
   }
 
   private int notePunched(long slot, int offset, int length) {

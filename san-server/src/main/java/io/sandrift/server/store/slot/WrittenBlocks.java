@@ -10,15 +10,20 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A bitmap of the blocks of one extent file that take disk space. It is kept in the file {@code
- * written-SIZE-N}, and not in memory. The bits are used only for space accounting: no read, write
- * or copy depends on them. So they are synced only at shutdown, and their failure fails no request.
- * Safe for all threads.
+ * written-SIZE-N}. The bits are used only for space accounting: no read, write or copy depends on
+ * them. So they are synced only at shutdown, and their failure fails no request. Safe for all
+ * threads.
+ *
+ * <p>The bits of logged writes wait in memory for the write log's checkpoint, so that many share
+ * one write to the file. After a kill, the log's records tell which of them to set again.
  *
  * <p>A slot is <em>uncounted</em> while its volume's total doesn't include it, and its changes are
  * then not reported. So a volume can be counted while it is being written.
@@ -29,6 +34,12 @@ final class WrittenBlocks implements Closeable {
   /** Whole slots of every size, whose bits fill a page. */
   private static final int PAGE_BLOCKS = 4096 * Byte.SIZE;
 
+  /** Whole slots of every size, whose bits wait in memory together. */
+  private static final int LINE_BLOCKS = 4096;
+
+  /** They take 128 KiB. */
+  private static final int MAX_UNSAVED_LINES = 256;
+
   private final FileLayer layer;
   private final Path path;
   private final int slotBlocks;
@@ -37,6 +48,9 @@ final class WrittenBlocks implements Closeable {
   private @Nullable ExtentFile file;
   private BitSet uncounted = new BitSet(0);
   private boolean hasFailed;
+
+  /** The lines that have bits which the file lacks, by their first block. */
+  private final Map<Integer, BitSet> unsaved = new HashMap<>();
 
   /** The blocks that have changed since a measurement began. */
   private @Nullable BitSet changed;
@@ -91,17 +105,65 @@ final class WrittenBlocks implements Closeable {
       return 0;
     }
     int first = slot * slotBlocks;
-    if (changed != null) {
-      changed.set(first + from, first + to);
+    BitSet line = unsaved.get(lineOf(first));
+    if (line != null) {
+      int more = change(slot, from, to, isWritten, line, lineOf(first));
+      if (more != 0) {
+        unsaved.remove(lineOf(first));
+        write(lineOf(first), lineOf(first) + LINE_BLOCKS, line);
+      }
+      return counted(slot, more);
     }
     BitSet bits = read(first, first + to);
-    int before = bits.cardinality();
-    bits.set(from, to, isWritten);
-    int more = bits.cardinality() - before;
+    int more = change(slot, from, to, isWritten, bits, first);
     if (more != 0) {
       write(first, first + to, bits);
     }
-    return uncounted.get(slot) ? 0 : more * BLOCK_BYTES;
+    return counted(slot, more);
+  }
+
+  /** As {@link #set}, for a logged write. The file gets the bits by the next {@link #save}. */
+  synchronized int setLater(int slot, int from, int to) {
+    int start = lineOf(slot * slotBlocks);
+    BitSet line = unsaved.get(start);
+    if (line == null) {
+      if (unsaved.size() >= MAX_UNSAVED_LINES) {
+        save();
+      }
+      line = read(start, start + LINE_BLOCKS);
+      unsaved.put(start, line);
+    }
+    return counted(slot, change(slot, from, to, true, line, start));
+  }
+
+  /**
+   * Returns how many more bits are set.
+   *
+   * @param start the block of the first of these bits
+   */
+  private int change(int slot, int from, int to, boolean isWritten, BitSet bits, int start) {
+    int first = slot * slotBlocks;
+    if (changed != null) {
+      changed.set(first + from, first + to);
+    }
+    int at = first - start;
+    int before = bits.get(at + from, at + to).cardinality();
+    bits.set(at + from, at + to, isWritten);
+    return (isWritten ? to - from : 0) - before;
+  }
+
+  private int counted(int slot, int blocks) {
+    return uncounted.get(slot) ? 0 : blocks * BLOCK_BYTES;
+  }
+
+  private static int lineOf(int block) {
+    return block - block % LINE_BLOCKS;
+  }
+
+  /** Writes the bits that wait in memory. They then survive a kill. */
+  synchronized void save() {
+    unsaved.forEach((start, line) -> write(start, start + LINE_BLOCKS, line));
+    unsaved.clear();
   }
 
   /**
@@ -138,6 +200,7 @@ final class WrittenBlocks implements Closeable {
     if (unsure.isEmpty()) {
       return;
     }
+    save();
     BitSet bits = read(first, first + PAGE_BLOCKS);
     found.xor(bits);
     found.and(unsure);
@@ -148,6 +211,7 @@ final class WrittenBlocks implements Closeable {
   }
 
   synchronized void sync() throws IOException {
+    save();
     if (file != null) {
       file.sync();
     }
@@ -167,6 +231,10 @@ final class WrittenBlocks implements Closeable {
 
   /** From the first block of a slot on, in whole bytes. */
   private BitSet read(int first, int end) {
+    BitSet line = unsaved.get(lineOf(first));
+    if (line != null) {
+      return line.get(first - lineOf(first), end - lineOf(first));
+    }
     ByteBuffer bytes = ByteBuffer.allocate(bytesFor(end - first));
     try {
       file().read(bytes, first / Byte.SIZE);
