@@ -37,6 +37,8 @@ refused sub { $plugin->alloc_image('san', { %$scfg, 'sandrift-disk-class' => 'ta
     qr/class.*tape/x, 'a new disk needs its class of disks';
 refused sub { $plugin->alloc_image('san', { %$scfg, 'sandrift-locality' => 'near' }, 300, 'raw', undef, 1024) },
     qr/locality.*near/x, "a new disk asks for the storage's locality";
+refused sub { $plugin->alloc_image('san', { %$scfg, 'sandrift-compression' => 'hot' }, 300, 'raw', undef, 1024) },
+    qr/compression.*hot/x, "a new disk asks for the storage's compression";
 refused sub { $plugin->alloc_image('san', { %$scfg, 'sandrift-partitions' => 2000 }, 300, 'raw', undef, 1024) },
     qr/partitions.*2000/x, "a new disk asks for the storage's partitions";
 

@@ -106,6 +106,11 @@ sub properties (@) {
             enum => [qw(striped local auto)],
             description => 'Whether a new disk has a whole copy at the server that serves it. The default is the setting volume.locality.',
         },
+        'sandrift-compression' => {
+            type => 'string',
+            enum => [qw(off cold)],
+            description => 'Whether the cold data of a new disk are compressed. The default is the setting volume.compression.',
+        },
         'sandrift-multipath' => {
             type => 'boolean',
             description => 'Whether nodes reach new disks by several paths.',
@@ -240,6 +245,7 @@ sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
         $scfg->{'sandrift-partitions'} ? (partitions => 0 + $scfg->{'sandrift-partitions'}) : (),
         $scfg->{'sandrift-disk-class'} ? (diskClass => $scfg->{'sandrift-disk-class'}) : (),
         $scfg->{'sandrift-locality'} ? (locality => $scfg->{'sandrift-locality'}) : (),
+        $scfg->{'sandrift-compression'} ? (compression => $scfg->{'sandrift-compression'}) : (),
         multipath => $scfg->{'sandrift-multipath'} ? JSON::true : JSON::false,
     );
     $creators{"$storeid:$name"} = $$ if $class->host->is_task;

@@ -40,6 +40,10 @@ public interface ExtentUsage {
   /** The bytes that each partition takes, by its number. Blocks. */
   long[] bytesByPartition(StripeLayout layout);
 
+  default boolean hasCompressedUnits() {
+    return false;
+  }
+
   /** Frees all layers of a unit. Blocks. */
   IoStatus erase(long unit);
 }

@@ -352,7 +352,7 @@ final class DiskMover {
         .limit(1)
         .flatMap(partition -> partition.reports().entrySet().stream())
         .filter(report -> !report.getKey().equals(copies.self()))
-        .mapToLong(report -> report.getValue().partitionBytes())
+        .mapToLong(report -> report.getValue().storedBytes())
         .max()
         .orElse(0);
   }

@@ -6,6 +6,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -234,7 +235,16 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   @Override
   public long extentBytes(VolumeId id) {
-    return disks.extentBytes(online.find(id).map(disk -> disk.volume().lineage()).orElse(id));
+    return disks.extentBytes(lineageOf(id));
+  }
+
+  @Override
+  public Savings savings(VolumeId id) {
+    return disks.savings(lineageOf(id));
+  }
+
+  private VolumeId lineageOf(VolumeId id) {
+    return online.find(id).map(disk -> disk.volume().lineage()).orElse(id);
   }
 
   private Served served(PublishedLun disk) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -28,6 +29,11 @@ public interface ServedVolumes {
   /** The size of the extents whose written blocks {@link #served} counts. */
   default long extentBytes(VolumeId id) {
     return served(id).allocatedBytes();
+  }
+
+  /** The compressed part of what {@link #served} counts. */
+  default Savings savings(VolumeId id) {
+    return Savings.NONE;
   }
 
   /** Returns the snapshot's current status. It is online while it is published at this server. */

@@ -61,6 +61,7 @@ import io.sandrift.server.admin.volumes.AccessResource;
 import io.sandrift.server.admin.volumes.AttachmentsResource;
 import io.sandrift.server.admin.volumes.ChangeGuard;
 import io.sandrift.server.admin.volumes.Clones;
+import io.sandrift.server.admin.volumes.CompressionResource;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.DeletionRequests;
 import io.sandrift.server.admin.volumes.HostTokensResource;
@@ -247,8 +248,17 @@ final class AdminResources {
             volumes.access().lists(),
             detachments,
             volumes.access().imports()::requireManageable);
+    CompressionResource compression =
+        new CompressionResource(
+            catalog,
+            volumes.upkeep().compression(),
+            status,
+            cluster.membership()::members,
+            peerRequests,
+            link);
     return List.of(
         access,
+        compression,
         imports,
         new VolumesResource(
             catalog,
@@ -261,13 +271,18 @@ final class AdminResources {
                 clones,
                 quotas,
                 new VolumeCreation.Defaults(
-                    cacheMode, settings.get(ServerSettings.VOLUME_LOCALITY))),
+                    cacheMode,
+                    settings.get(ServerSettings.VOLUME_LOCALITY),
+                    settings.get(ServerSettings.VOLUME_COMPRESSION))),
             admission,
             lineageLookup,
             new ChangeGuard(
                 quotas,
                 volumes.access().imports()::requireManageable,
-                jobs.mirroring().guards()::requireChangeable),
+                (before, after) -> {
+                  jobs.mirroring().guards().requireChangeable(before, after);
+                  compression.requireChangeable(before, after);
+                }),
             new DeletionRequests(usageQuery, lineageLookup, mounts::requireNone, quotas, deletions),
             link),
         new VolumeStatusResource(
@@ -530,6 +545,7 @@ final class AdminResources {
             history.capacity(),
             history.disks(),
             history.writable(),
+            volumes.upkeep().compression()::savedBytes,
             history::serversByUptime,
             peerRequests),
         new LossResource(

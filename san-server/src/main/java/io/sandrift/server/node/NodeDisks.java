@@ -21,6 +21,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.CatalogException;
@@ -180,9 +181,13 @@ final class NodeDisks {
     for (DiskList.Entry entry : service().entries()) {
       open.find(entry.number())
           .ifPresent(
-              disk ->
-                  page.register(
-                      ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits));
+              disk -> {
+                page.register(
+                    ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits);
+                Savings savings = disk.store().compression().savings();
+                page.register(ServerMetrics.DISK_COMPRESSED, entry.name(), savings::storedBytes);
+                page.register(ServerMetrics.DISK_SAVED, entry.name(), savings::savedBytes);
+              });
     }
     for (WritePath way : WritePath.values()) {
       page.register(

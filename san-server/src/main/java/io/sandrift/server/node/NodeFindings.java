@@ -135,6 +135,7 @@ final class NodeFindings {
     space.addAll(history.capacity().ownFindings());
     space.addAll(history.disks().check(DiskFindings.spaces(disks.service(), disks.open())));
     List<Finding> findings = new ArrayList<>(Finding.joined(space));
+    findings.addAll(volumes.upkeep().compression().findings());
     Runtime heap = Runtime.getRuntime();
     double heapShare = (double) (heap.totalMemory() - heap.freeMemory()) / heap.maxMemory();
     Optional.ofNullable(volumes.data().load().get().find(self))

@@ -18,6 +18,7 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -90,6 +91,7 @@ final class NodeMirroring {
                 CacheMode.FIELD,
                 CacheMode.of(settings.get(ServerSettings.VOLUME_CACHE_MODE)).word())
             .put("locality", settings.get(ServerSettings.VOLUME_LOCALITY))
+            .put(CompressionMode.FIELD, settings.get(ServerSettings.VOLUME_COMPRESSION))
             .put(
                 "partitions",
                 FixedProperties.partitionsFor(

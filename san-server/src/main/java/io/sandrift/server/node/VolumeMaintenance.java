@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.server.disks.DiskCompression;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.snapshot.Holds;
@@ -15,13 +16,14 @@ import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.schedule.Schedules;
 
 /**
  * Creates and holds the services that maintain online volumes: the trash, snapshots and their
- * schedules, scrubs and replica comparisons.
+ * schedules, scrubs, replica comparisons and compression.
  *
  * @param clock the wall clock, checked against the other servers; for everything that deletes or
  *     expires something by date
@@ -32,6 +34,7 @@ record VolumeMaintenance(
     Schedules schedules,
     DiskScrubs scrubs,
     CopyComparer comparer,
+    DiskCompression compression,
     ClockComparison clock) {
 
   static VolumeMaintenance start(
@@ -81,6 +84,12 @@ record VolumeMaintenance(
 
     CopyComparer comparer =
         parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog));
-    return new VolumeMaintenance(trash, snapshots, schedules, scrubs, comparer, checked);
+    CompressionPolicies policies =
+        new CompressionPolicies(storage.catalogCache()::volumesOf, cluster.membership()::members);
+    DiskCompression compression =
+        new DiskCompression(storage.self(), disks.service(), disks.open(), policies::of);
+    compression.start(settings.get(ServerSettings.STORE_COLD_AFTER));
+    return new VolumeMaintenance(
+        trash, snapshots, schedules, scrubs, comparer, compression, checked);
   }
 }

@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 record CopiedPart(HistoryPart history, HistoryPart.@Nullable Place next, int bytesSoFar)
     implements Content {
-  static final CopiedPart EMPTY_UNIT = received(0, List.of(Unpooled.EMPTY_BUFFER));
+  static final CopiedPart EMPTY_UNIT = received(0, List.of(Unpooled.EMPTY_BUFFER), false);
 
-  static CopiedPart received(int firstGrain, List<ByteBuf> grains) {
+  static CopiedPart received(int firstGrain, List<ByteBuf> grains, boolean isCompressed) {
     return new CopiedPart(
-        new HistoryPart(firstGrain, grains.stream().map(GrainHistory::of).toList()), null, 0);
+        new HistoryPart(
+            firstGrain, grains.stream().map(GrainHistory::of).toList(), List.of(), isCompressed),
+        null,
+        0);
   }
 
   boolean isEmptyUnit() {

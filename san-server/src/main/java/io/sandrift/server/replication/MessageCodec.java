@@ -9,12 +9,11 @@ import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.RequestId;
-import io.sandrift.server.store.GrainHistory;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.lineage.View;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Encodes and decodes a {@link Message} of the replication protocol: one byte for its kind, then
@@ -56,7 +55,10 @@ final class MessageCodec {
 
   private static final int SKIP = 40;
 
-  /** As {@link #COPY}, with several grains. Their lengths come before their bytes. */
+  /**
+   * As {@link #COPY}, with several grains. Their lengths come before their bytes. A last byte of 1
+   * says that the source has the unit compressed; release 0.7 ignores it.
+   */
   private static final int COPY_RUN = 41;
 
   // As ASK_CHECKSUM_DIGEST and ASK_DATA_DIGEST, with the combined checksums.
@@ -159,15 +161,18 @@ final class MessageCodec {
   }
 
   private static ByteBuf encodeCopy(Message.Write write, HistoryPart part) {
-    boolean isRun = part.grains().size() > 1;
+    boolean isRun = part.grains().size() > 1 || part.isCompressed();
     ByteBuf out = beginWrite(isRun ? COPY_RUN : COPY, write, 0).writeShort(part.firstGrain());
     if (isRun) {
       WireFields.putList(
           out, part.grains(), (to, grain) -> to.writeInt(grain.bytes().readableBytes()));
     }
-    return Unpooled.wrappedBuffer(
-        Stream.concat(Stream.of(out), part.retained().grains().stream().map(GrainHistory::bytes))
-            .toArray(ByteBuf[]::new));
+    List<ByteBuf> buffers = new ArrayList<>(List.of(out));
+    part.retained().grains().forEach(grain -> buffers.add(grain.bytes()));
+    if (part.isCompressed()) {
+      buffers.add(ByteBufAllocator.DEFAULT.directBuffer(1).writeBoolean(true));
+    }
+    return Unpooled.wrappedBuffer(buffers.toArray(ByteBuf[]::new));
   }
 
   private static ByteBuf beginWrite(int kind, Message.Write write, int dataBytes) {
@@ -263,11 +268,12 @@ final class MessageCodec {
     RequestId id = in.readBoolean() ? WireFields.id(in) : null;
     Content content =
         switch (kind) {
-          case COPY -> CopiedPart.received(in.readUnsignedShort(), List.of(in));
+          case COPY -> CopiedPart.received(in.readUnsignedShort(), List.of(in), false);
           case COPY_RUN ->
               CopiedPart.received(
                   in.readUnsignedShort(),
-                  WireFields.list(in, ByteBuf::readInt).stream().map(in::readSlice).toList());
+                  WireFields.list(in, ByteBuf::readInt).stream().map(in::readSlice).toList(),
+                  in.isReadable() && in.readBoolean());
           case REPAIR -> SalvagedSectors.read(in);
           default -> payload(range, in);
         };

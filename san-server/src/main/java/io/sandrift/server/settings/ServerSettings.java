@@ -400,6 +400,13 @@ public final class ServerSettings {
           32L << 20,
           "Maximum rate at which a scrub reads each disk.");
 
+  public static final Setting<Duration> STORE_COLD_AFTER =
+      declare(
+          "store.cold-after",
+          SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(365)),
+          Duration.ofDays(7),
+          "How long data must be unwritten before they are compressed; an hour at most on a disk that is filling up.");
+
   public static final Setting<String> VOLUME_REPLICAS =
       declare(
           "volume.replicas",
@@ -420,6 +427,13 @@ public final class ServerSettings {
           SettingType.choice("-", "auto", "local", "striped"),
           "auto",
           "Default locality of a new volume; auto keeps a whole copy at its host's server after half an hour's use.");
+
+  public static final Setting<String> VOLUME_COMPRESSION =
+      declare(
+          "volume.compression",
+          SettingType.choice("-", "off", "cold"),
+          "off",
+          "Default compression of a new volume, or of a mirror's standby; cold compresses data after store.cold-after.");
 
   public static final Setting<Integer> VOLUME_KEEP_OPEN =
       declare(

@@ -83,6 +83,7 @@ public final class ExtentStore implements AutoCloseable {
   private final StoreDamage damage = new StoreDamage(this);
   private final ChecksumMarkClearer clearer;
   private final ChecksumSyncer checksumSyncer = new ChecksumSyncer(this);
+  private final StoreCompression compression = new StoreCompression(this);
   private final Scrubber scrubber;
   private final StoreLog log;
   private final WriteProbe probe;
@@ -347,6 +348,10 @@ public final class ExtentStore implements AutoCloseable {
     return checksumSyncer;
   }
 
+  public StoreCompression compression() {
+    return compression;
+  }
+
   /** Takes no writes until it is started; it ends with the store. */
   public StoreLog log() {
     return log;
@@ -381,6 +386,7 @@ public final class ExtentStore implements AutoCloseable {
     Threads.join(writebackThread);
     ioThreads.shutdown();
     try {
+      isQuiet &= compression.close();
       if (!ioThreads.awaitEnd(30) || !isQuiet) {
         LOG.warn("some I/O was still in flight after 30 s; the disk may be failing");
       }
@@ -561,7 +567,7 @@ public final class ExtentStore implements AutoCloseable {
     return hasWork;
   }
 
-  private synchronized List<LineageStore> allVolumes() {
+  synchronized List<LineageStore> allVolumes() {
     return List.copyOf(volumes.values());
   }
 
@@ -639,6 +645,10 @@ public final class ExtentStore implements AutoCloseable {
     try {
       layers.lowerFormat();
       log.lowerFormat();
+      if (isHealthy() && !compression.savings().isAny()) {
+        index.sync();
+        layers.clearCompressedFormat();
+      }
     } catch (IOException | RocksDBException e) {
       hasLastSyncFailed = true;
       LOG.error("the journal or write log in {} could not be closed in order", directory, e);

@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param firstGrain the number of the first grain within its stripe unit
  * @param doubts the blocks that a power cut has left unverified; they are never sent to another
  *     server
+ * @param isCompressed whether the source keeps the stripe unit compressed; the part itself isn't
  */
-public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<UnverifiedBlock> doubts) {
+public record HistoryPart(
+    int firstGrain, List<GrainHistory> grains, List<UnverifiedBlock> doubts, boolean isCompressed) {
 
   /**
    * @param offset in the unit
@@ -47,7 +49,7 @@ public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Unveri
   }
 
   public HistoryPart(int firstGrain, List<GrainHistory> grains) {
-    this(firstGrain, grains, List.of());
+    this(firstGrain, grains, List.of(), false);
   }
 
   /** The grain behind its last. */
@@ -89,7 +91,9 @@ public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Unveri
   public HistoryPart retained() {
     return new HistoryPart(
         firstGrain,
-        grains.stream().map(grain -> GrainHistory.of(grain.bytes().retainedSlice())).toList());
+        grains.stream().map(grain -> GrainHistory.of(grain.bytes().retainedSlice())).toList(),
+        List.of(),
+        isCompressed);
   }
 
   /** The same part, in buffers that need no release. */
@@ -100,7 +104,8 @@ public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Unveri
             .map(grain -> ByteBufUtil.getBytes(grain.bytes()))
             .map(bytes -> GrainHistory.of(Unpooled.wrappedBuffer(bytes)))
             .toList(),
-        doubts);
+        doubts,
+        isCompressed);
   }
 
   /** All its bytes as one buffer. Releasing that releases the part. */

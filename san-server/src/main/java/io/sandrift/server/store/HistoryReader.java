@@ -93,7 +93,11 @@ final class HistoryReader {
         bytes += history.bytes().readableBytes();
         first = LayerKey.BASE;
       }
-      return new HistoryPart(from.grain(), grains, doubts);
+      return new HistoryPart(
+          from.grain(),
+          grains,
+          doubts,
+          records.slots().compressed().contains(records.mainExtent(unit)));
     } catch (IOException | RuntimeException e) {
       grains.forEach(grain -> grain.bytes().release());
       throw e;

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
@@ -50,7 +51,7 @@ final class HistoryRestorer {
   }
 
   private final UnitRecords records;
-  private final UnitIo io;
+  private final Function<UnitIo.Work, IoStatus> exclusive;
   private final long unit;
   private final HistoryPart part;
   private final boolean isCacheTrusted;
@@ -60,13 +61,14 @@ final class HistoryRestorer {
   private boolean isPinned;
 
   /**
+   * @param exclusive runs a step under the unit's lock; twice if the unit has to be decompressed
    * @param isCacheTrusted if not, the disk may lack a block that reads as equal, so it is rewritten
    * @param isInSync whether this copy has every acknowledged write already
    * @throws IllegalArgumentException if there is no such grain, or that is no history
    */
   HistoryRestorer(
       UnitRecords records,
-      UnitIo io,
+      Function<UnitIo.Work, IoStatus> exclusive,
       long unit,
       HistoryPart part,
       boolean isCacheTrusted,
@@ -75,7 +77,7 @@ final class HistoryRestorer {
       throw new IllegalArgumentException("there is no such grain");
     }
     this.records = records;
-    this.io = io;
+    this.exclusive = exclusive;
     this.unit = unit;
     this.part = part;
     this.isCacheTrusted = isCacheTrusted;
@@ -91,7 +93,7 @@ final class HistoryRestorer {
   }
 
   IoStatus restore(Supplier<IoStatus> flush) {
-    IoStatus status = io.exclusive(unit, "restored", this::begin);
+    IoStatus status = exclusive.apply(this::begin);
     if (status == IoStatus.OK && differences.stream().anyMatch(layer -> layer.wrong != 0)) {
       status = after(rewritesHiddenBlocks() ? flush.get() : IoStatus.OK, this::rewrite);
     }
@@ -100,7 +102,7 @@ final class HistoryRestorer {
           after(flush.get(), (edit, layer) -> edit.drop(layer.key, layer.grain, layer.surplus));
     }
     if (status == IoStatus.OK && !part.doubts().isEmpty()) {
-      status = io.exclusive(unit, "restored", this::markUnverified);
+      status = exclusive.apply(this::markUnverified);
     }
     if (isPinned && (status != IoStatus.OK || !part.isUnfinished())) {
       records.merges().unpin(unit);
@@ -129,8 +131,14 @@ final class HistoryRestorer {
   }
 
   private void begin() throws IOException, RocksDBException {
-    takePin();
-    if (!records.isLayered(unit) && wanted.stream().allMatch(this::isReplaceable) && replace()) {
+    if (!isPinned) {
+      takePin();
+    }
+    differences.clear();
+    if (!records.isLayered(unit)
+        && !records.slots().compressed().contains(records.mainExtent(unit))
+        && wanted.stream().allMatch(this::isReplaceable)
+        && replace()) {
       return;
     }
     UnitLayers layers = records.layers(unit);
@@ -315,7 +323,7 @@ final class HistoryRestorer {
   private IoStatus after(IoStatus flushed, Step step) {
     return flushed != IoStatus.OK
         ? flushed
-        : io.exclusive(unit, "restored", () -> apply(records.layers(unit), step));
+        : exclusive.apply(() -> apply(records.layers(unit), step));
   }
 
   private void apply(UnitLayers layers, Step step) throws IOException, RocksDBException {

@@ -147,9 +147,7 @@ final class IndexQueries {
 
   private BitSet mainBlocks(long unit) {
     long mainExtent = records.mainExtent(unit);
-    return mainExtent == UnitMap.NONE
-        ? new BitSet()
-        : records.slots().mainExtents().writtenBlocks(mainExtent);
+    return mainExtent == UnitMap.NONE ? new BitSet() : records.slots().blocksWithData(mainExtent);
   }
 
   private static int maskOf(long[] blocks, int grain) {
@@ -160,9 +158,10 @@ final class IndexQueries {
 
   /** At least a block, so that no partition with data seems empty. */
   private long mainBytes(long unit) {
-    return records.hasMainExtent(unit)
-        ? Math.max(1L, mainBlocks(unit).cardinality()) * BlockMasks.BYTES
-        : 0;
+    long mainExtent = records.mainExtent(unit);
+    return mainExtent == UnitMap.NONE
+        ? 0
+        : Math.max(BlockMasks.BYTES, records.slots().mainExtents().writtenBytes(mainExtent));
   }
 
   private long bytes(LayerIndex.Records unit) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ final class LayerGarbageCollector {
 
   private final UnitRecords records;
   private final UnitIo io;
+  private final UnitRewriter rewriter;
   private final Supplier<IoStatus> flush;
   private final BackgroundThrottle throttle;
 
@@ -67,7 +69,12 @@ final class LayerGarbageCollector {
   private boolean hasSkipped;
 
   LayerGarbageCollector(
-      UnitRecords records, UnitIo io, Supplier<IoStatus> flush, BackgroundThrottle throttle) {
+      UnitRecords records,
+      UnitIo io,
+      UnitRewriter rewriter,
+      Supplier<IoStatus> flush,
+      BackgroundThrottle throttle) {
+    this.rewriter = rewriter;
     this.throttle = throttle;
     this.records = records;
     this.io = io;
@@ -186,6 +193,9 @@ final class LayerGarbageCollector {
       edit.commit(null);
     }
     batch.put(unit, plans);
+    if (records.mayBeCompressed(unit)) {
+      batchBytes += records.unitBytes();
+    }
     for (MergePlan plan : plans) {
       records.merges().begin(unit, plan);
       batchGrains++;
@@ -211,20 +221,23 @@ final class LayerGarbageCollector {
     if (flush.get() != IoStatus.OK) {
       return false;
     }
-    batch.forEach(
-        (unit, plans) -> {
-          for (MergePlan plan : plans) {
-            attempt(
-                unit, () -> records.merges().copy(unit, records.mainExtent(unit), plan.grain()));
-          }
-        });
-    if (flush.get() != IoStatus.OK) {
-      return false;
+    Set<Long> decompressed = new TreeSet<>();
+    batch.forEach((unit, plans) -> plans.forEach(plan -> copy(unit, plan.grain(), decompressed)));
+    boolean isFlushed = flush.get() == IoStatus.OK;
+    if (isFlushed) {
+      batch.keySet().forEach(unit -> attempt(unit, () -> merge(unit)));
+      clearBatch();
     }
-    batch.keySet().forEach(unit -> attempt(unit, () -> merge(unit)));
-    clearBatch();
+    rewriter.compressIfSpaceIsScarce(decompressed);
     throttle.pauseAfterStep(began);
-    return true;
+    return isFlushed;
+  }
+
+  private void copy(long unit, int grain, Set<Long> decompressed) {
+    UnitIo.Work copy = () -> records.merges().copy(unit, records.mainExtent(unit), grain);
+    hasSkipped |=
+        rewriter.borrowingFor(unit, () -> io.exclusive(unit, "merged", copy), decompressed)
+            != IoStatus.OK;
   }
 
   private void merge(long unit) throws IOException, RocksDBException {

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
@@ -158,6 +159,19 @@ final class LayeredIo {
       return;
     }
     edit.write(key, start, block.position(at - start).put(source).clear(), now);
+  }
+
+  /** Whether a write would put a block into the main extent. */
+  static boolean writesMainExtent(ResolvedUnit map, int offset, int length) {
+    for (int at = offset; at < offset + length; at = BlockMasks.next(at)) {
+      for (Layer layer : map.open()) {
+        if (layer.key().equals(target(map, at))
+            && layer.patch(BlockMasks.grainOf(at)).isMainExtent()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static LayerKey target(ResolvedUnit map, int offset) {

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -66,6 +67,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   private final StoreReads reads;
   private final AtomicRequests atomic;
   private final LineageLog log;
+  private final UnitRewriter rewriter;
   private volatile @Nullable WriteListener writeListener;
 
   /** Made on first use. Guarded by this. */
@@ -79,6 +81,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     this.reads = new StoreReads(store, id, io, heat);
     this.atomic = new AtomicRequests(io, store.dispatcher());
     this.log = new LineageLog(this, store.log(), store.syncer());
+    this.rewriter = new UnitRewriter(store, records, io, log);
   }
 
   VolumeId id() {
@@ -95,6 +98,10 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   UnitRecords records() {
     return records;
+  }
+
+  UnitRewriter rewriter() {
+    return rewriter;
   }
 
   /** The slots for whole units. */
@@ -180,8 +187,8 @@ public final class LineageStore implements Stage, ExtentUsage {
       case READ -> reads.read(request);
       case WRITE -> write(request, null);
       case ZERO -> zero(request);
-      case COMPARE_AND_WRITE -> pooled(request, () -> atomic.compareAndWrite(request));
-      case OR -> pooled(request, () -> atomic.or(request));
+      case COMPARE_AND_WRITE -> change(request, () -> atomic.compareAndWrite(request));
+      case OR -> change(request, () -> atomic.or(request));
       case FLUSH -> log.flush(status -> request.end(unlessRetired(status)));
       case ALLOCATION -> allocation(request);
     }
@@ -231,14 +238,18 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Appends a write to the disk's log. Never waits for the disk.
+   * Appends a write to the disk's log. Never waits for the disk. It declines a write that needs a
+   * decompression, since a replay of many such records could lack the space.
    *
    * @param grains which the caller has marked in memory
    * @return null if the write must be submitted as usual
    */
   public @Nullable LoggedWrite append(
       View view, long unit, int offset, ByteBuffer data, LogRecord.Grains grains) {
-    return data.remaining() > BlockRequest.MAX_LOGGED_BYTES || !view.isWritable() || io.isRetired()
+    return data.remaining() > BlockRequest.MAX_LOGGED_BYTES
+            || !view.isWritable()
+            || io.isRetired()
+            || io.mayMeetCompressed(view, unit, offset, data.remaining())
         ? null
         : log.append(new LogRecord(id, view, unit, offset, data.remaining(), grains), data);
   }
@@ -264,7 +275,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   IoStatus replay(LogRecord record, ByteBuffer data) {
-    return io.replay(record, data);
+    return rewriter.decompressingFor(record.unit(), () -> io.replay(record, data.duplicate()));
   }
 
   void writeLogged(BlockRequest request, LoggedWrite logged) {
@@ -315,9 +326,10 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   private void writePooled(BlockRequest request, @Nullable LoggedWrite logged) {
+    Supplier<IoStatus> write = () -> withFreedSpace(() -> writeWatched(request, logged));
     runAsync(
-        store.ioThreads(),
-        () -> withFreedSpace(() -> writeWatched(request, logged)),
+        threadsToChange(request.unit()),
+        () -> rewriter.decompressingFor(request.unit(), write),
         status -> wrote(request, logged, status));
   }
 
@@ -365,11 +377,21 @@ public final class LineageStore implements Stage, ExtentUsage {
         record ->
             !record.view().equals(request.view())
                 && record.overlaps(request.unit(), request.offset(), request.length()))) {
-      syncForWrite(
-          synced -> pooled(request, () -> synced == IoStatus.OK ? io.zero(request) : synced));
+      syncForWrite(synced -> zeroPooled(request, synced));
     } else {
-      pooled(request, () -> io.zero(request));
+      zeroPooled(request, IoStatus.OK);
     }
+  }
+
+  private void zeroPooled(BlockRequest request, IoStatus synced) {
+    long unit = request.unit();
+    runAsync(
+        threadsToChange(unit),
+        () ->
+            synced == IoStatus.OK
+                ? rewriter.recompressingAfter(unit, () -> io.zero(request))
+                : synced,
+        status -> end(request, status));
   }
 
   /** Syncs the logged writes while another change waits for that. */
@@ -535,8 +557,10 @@ public final class LineageStore implements Stage, ExtentUsage {
     store.meter().wrote(part.lengthBytes());
     int grain = part.firstGrain();
     HistoryRestorer restoring;
+    Function<UnitIo.Work, IoStatus> exclusive =
+        step -> rewriter.decompressingFor(unit, () -> io.exclusive(unit, "restored", step));
     try {
-      restoring = new HistoryRestorer(records, io, unit, part, isCacheTrusted(), isInSync);
+      restoring = new HistoryRestorer(records, exclusive, unit, part, isCacheTrusted(), isInSync);
     } catch (IllegalArgumentException e) {
       LOG.error(
           "volume {}: the copy of grain {} of unit {} is refused: {}",
@@ -552,7 +576,13 @@ public final class LineageStore implements Stage, ExtentUsage {
     IoCompletion timed = store.times().timeCopy(part::lengthBytes, completion);
     runAsync(
         store.layers().copyThreads(),
-        () -> restore(unit, restoring, isInSync),
+        () -> {
+          IoStatus status = restore(unit, restoring, isInSync);
+          if (status == IoStatus.OK && part.isCompressed()) {
+            store.compression().noteArrival(this, unit);
+          }
+          return status;
+        },
         status -> written(unit, offset, length, status, timed));
   }
 
@@ -597,13 +627,10 @@ public final class LineageStore implements Stage, ExtentUsage {
       int offset,
       ReadableSectors good,
       IoCompletion completion) {
+    UnitIo.Work repair = () -> new UnitDamage(records, unit).repair(view.get(), offset, good);
     runAsync(
-        store.ioThreads(),
-        () ->
-            io.exclusive(
-                unit,
-                "repaired",
-                () -> new UnitDamage(records, unit).repair(view.get(), offset, good)),
+        threadsToChange(unit),
+        () -> rewriter.recompressingAfter(unit, () -> io.exclusive(unit, "repaired", repair)),
         status -> written(unit, offset, good.bytes().capacity(), status, completion));
   }
 
@@ -662,7 +689,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     if (collector == null) {
       collector =
           new LayerGarbageCollector(
-              records, io, this::flushAndWait, new BackgroundThrottle(store.meter()));
+              records, io, rewriter, this::flushAndWait, new BackgroundThrottle(store.meter()));
     }
     return collector;
   }
@@ -738,12 +765,29 @@ public final class LineageStore implements Stage, ExtentUsage {
     }
   }
 
+  @Override
+  public boolean hasCompressedUnits() {
+    return records.slots().compressed().savings().isAny();
+  }
+
   private UncheckedIOException unreadable(RocksDBException e) {
     return new UncheckedIOException(
         new IOException("the layers of volume " + id + " can't be read: " + e.getMessage(), e));
   }
 
   // ---- On other threads.
+
+  /** A change of a compressed unit waits for a sync. */
+  private Executor threadsToChange(long unit) {
+    return records.mayBeCompressed(unit) ? store.compression().threads() : store.ioThreads();
+  }
+
+  private void change(BlockRequest request, Supplier<IoStatus> work) {
+    runAsync(
+        threadsToChange(request.unit()),
+        () -> rewriter.decompressingFor(request.unit(), work),
+        status -> end(request, status));
+  }
 
   private void pooled(BlockRequest request, Supplier<IoStatus> work) {
     runAsync(store.ioThreads(), work, status -> end(request, status));

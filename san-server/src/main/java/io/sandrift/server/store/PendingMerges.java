@@ -79,7 +79,7 @@ final class PendingMerges {
           copy(merge, mainExtent, blocks);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException | CompressedSlotException e) {
       cancel(unit); // the write stands; the collector hits the error again, and reports it
     }
   }

@@ -56,7 +56,8 @@ final class PlainIo {
   void zero(long unit, int offset, int length) throws IOException, RocksDBException {
     if (length == records.unitBytes()) {
       records.erase(unit);
-    } else if (records.hasMainExtent(unit)) {
+    } else if (records.hasMainExtent(unit)
+        && slots.needsZeroing(records.mainExtent(unit), Patch.MAIN, offset, length)) {
       long mainExtent = records.mainExtent(unit);
       slots.zero(mainExtent, Patch.MAIN, offset, length);
       // Hosts trim ranges of any size, and the last one frees the unit.

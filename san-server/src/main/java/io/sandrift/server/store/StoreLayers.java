@@ -38,6 +38,7 @@ final class StoreLayers implements AutoCloseable {
       IoThreads.pool(
           "store-copy-", COPY_THREADS, COPY_THREADS, new ArrayBlockingQueue<>(MAX_WAITING_COPIES));
   private volatile boolean isFormatRaised;
+  private volatile boolean allowsCompression;
 
   /** Guarded by this. */
   private @Nullable Journal journal;
@@ -85,6 +86,22 @@ final class StoreLayers implements AutoCloseable {
   /** Durably shuts out the versions that know only 64 TiB of slots, under the same lock. */
   synchronized void setHighSlotsFormat() throws IOException {
     Superblock.setHighSlots(superblock);
+  }
+
+  /** Durably shuts out the versions that would serve compressed bytes as data. */
+  void setCompressedFormat() throws IOException {
+    if (!allowsCompression) {
+      synchronized (this) {
+        Superblock.setCompressed(superblock, true);
+        allowsCompression = true;
+      }
+    }
+  }
+
+  /** Lets them in again, once the index durably has no compressed unit. */
+  synchronized void clearCompressedFormat() throws IOException {
+    allowsCompression = false;
+    Superblock.setCompressed(superblock, false);
   }
 
   /** Ends the journal, once the index was synced for the last time. */

@@ -51,7 +51,8 @@ final class StoreReads {
         && (request.offset() | request.length()) % BlockMasks.BYTES == 0
         && store.misses().isDiskQuick()
         && store.dispatcher().isInline()
-        && store.isCacheTrusted();
+        && store.isCacheTrusted()
+        && !io.mayBeCompressed(request.unit());
   }
 
   /**

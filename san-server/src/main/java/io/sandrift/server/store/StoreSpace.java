@@ -34,6 +34,9 @@ final class StoreSpace {
   /** Slots without any data still give a capacity, since one of 0 is never full. */
   private static final long MIN_SCARCE_BYTES = 1 << 20;
 
+  /** By so much a {@link SpaceClaim#LOAN} may exceed the configured capacity. */
+  private static final int MAX_LOAN_BYTES = 64 << 20;
+
   /** Changes the store's format durably. */
   @FunctionalInterface
   interface FormatChange {
@@ -144,7 +147,32 @@ final class StoreSpace {
       return -1;
     }
     // Where there are no holes, a clean slot still has the blocks that it had.
-    long slot = pool.take(!isDiskFull);
+    return unlessTooHigh(pool, pool.take(!isDiskFull));
+  }
+
+  /** The same for a rewrite, which may wait a moment for space that is being freed. */
+  long takeSlot(SlotPool pool, SpaceClaim claim) {
+    long slot = tryToTake(pool, claim, System.nanoTime());
+    if (slot >= 0 || !isBeingFreed()) {
+      return slot;
+    }
+    awaitFreed(pool);
+    return tryToTake(pool, claim, System.nanoTime());
+  }
+
+  private long tryToTake(SlotPool pool, SpaceClaim claim, long now) {
+    boolean fits =
+        switch (claim) {
+          case FREE_SPACE -> isBelowCapacity(pool.slotBytes()) && hasFreeSpace(now);
+          case LOAN ->
+              isBelowCapacity(-MAX_LOAN_BYTES)
+                  && (hasFreeSpace(now) || disk.hasHalfTheReserve(now));
+          case REPAYMENT -> hasFreeSpace(now) || disk.hasAQuarterOfTheReserve(now);
+        };
+    return fits ? unlessTooHigh(pool, pool.take(true)) : -1;
+  }
+
+  private long unlessTooHigh(SlotPool pool, long slot) {
     if (pool.isHigh(slot) && !mayUseHighSlots()) {
       pool.free(slot);
       return -1;

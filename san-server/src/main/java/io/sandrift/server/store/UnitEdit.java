@@ -150,6 +150,10 @@ final class UnitEdit implements AutoCloseable {
     if (drafts.isEmpty()) {
       return;
     }
+    for (Hole hole : holes) {
+      // Before the records change, since a repeated edit would no longer find these blocks.
+      slots.needsZeroing(mainExtent, hole.slot, hole.run.offset(), hole.run.length());
+    }
     long generation = records.generations().stamp();
     List<Layer> changed = new ArrayList<>(drafts.size());
     for (Layer.Draft draft : drafts.values()) {

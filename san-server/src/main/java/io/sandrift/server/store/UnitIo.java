@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a
  * concurrent read of the same block could otherwise see a partial write.
  *
+ * <p>A change of a compressed main extent throws {@link CompressedSlotException}, so callers make
+ * their changes through the {@link UnitRewriter}.
+ *
  * <p>An event loop must not wait for the index. So it looks a stripe unit up once, under its lock,
  * and keeps using the result, even if that is evicted from the cache meanwhile.
  */
@@ -302,7 +305,10 @@ final class UnitIo {
     if (map != null && !isFirst) {
       usual.layered.prefetch(mainExtent, map, offset, offset + length);
     }
-    boolean mayWait = !isFirst || !dispatcher.asksFirst();
+    // A small read of a compressed unit decodes a whole grain, and may need the index.
+    boolean isCompressed = records.slots().compressed().contains(mainExtent);
+    int cost = isCompressed ? length + 2 * BlockMasks.GRAIN_BYTES : length;
+    boolean mayWait = !isFirst || !(isCompressed || dispatcher.asksFirst());
     ReadResult fetch = ReadResult.FROM_FILE;
     long began = System.nanoTime();
     try {
@@ -314,7 +320,7 @@ final class UnitIo {
       if (fetch == ReadResult.WOULD_WAIT) {
         dispatcher.recordMiss(System.nanoTime() - began);
       } else if (fetch == ReadResult.FROM_FILE && isFirst) {
-        dispatcher.recordRead(System.nanoTime() - began, length);
+        dispatcher.recordRead(System.nanoTime() - began, cost);
       }
     }
     if (fetch == ReadResult.FROM_FILE) {
@@ -365,9 +371,43 @@ final class UnitIo {
         return null;
       }
     }
-    return paths.slots.isPrepared(mainExtent, likelySlot(write, mainExtent, !isPlain, map))
+    // A part of a block is completed from the main extent, whose frames only the index may know.
+    boolean readsFrames =
+        (write.offset() | write.length()) % BlockMasks.BYTES != 0
+            && records.slots().compressed().contains(mainExtent);
+    return !readsFrames
+            && !meetsCompressed(mainExtent, map, write.offset(), write.length())
+            && paths.slots.isPrepared(mainExtent, likelySlot(write, mainExtent, !isPlain, map))
         ? write(dispatcher, paths, unit, mainExtent, map, write.offset(), source, System.nanoTime())
         : null;
+  }
+
+  /**
+   * @param map null for a unit that stays plain
+   */
+  private boolean meetsCompressed(
+      long mainExtent, @Nullable ResolvedUnit map, int offset, int length) {
+    return records.slots().compressed().contains(mainExtent)
+        && (map == null || LayeredIo.writesMainExtent(map, offset, length));
+  }
+
+  /** False only if memory shows that a write needs no decompression. Needs no lock. */
+  boolean mayMeetCompressed(View view, long unit, int offset, int length) {
+    if (!records.mayBeCompressed(unit)) {
+      return false;
+    }
+    long mainExtent = records.knownMainExtent(unit);
+    ResolvedUnit known =
+        records.isKnownPlain(unit)
+            ? records.resolvePlain(mainExtent, view)
+            : records.known(unit, view);
+    ResolvedUnit map = known == null ? null : known.forWrites(view);
+    return map == null || LayeredIo.writesMainExtent(map, offset, length);
+  }
+
+  /** See {@link UnitRecords#mayBeCompressed}. */
+  boolean mayBeCompressed(long unit) {
+    return records.mayBeCompressed(unit);
   }
 
   /**
@@ -416,6 +456,10 @@ final class UnitIo {
       ByteBuffer source,
       long began) {
     int length = source.remaining();
+    if (meetsCompressed(mainExtent, map, offset, length)) {
+      // Before any part is written, or a repeated COMPARE AND WRITE would find its own data.
+      throw new CompressedSlotException(mainExtent);
+    }
     try {
       if (map == null) {
         paths.plain.write(unit, mainExtent, offset, source, began);
@@ -482,6 +526,15 @@ final class UnitIo {
 
   private IoStatus holding(long stamp, long unit, String done, Work work) {
     try {
+      return unlocked(unit, done, work);
+    } finally {
+      locks.of(unit).unlock(stamp);
+    }
+  }
+
+  /** Runs work that needs no lock, as on a slot that no unit has yet. */
+  IoStatus unlocked(long unit, String done, Work work) {
+    try {
       if (isRetired) {
         return IoStatus.UNAVAILABLE;
       }
@@ -489,8 +542,6 @@ final class UnitIo {
       return IoStatus.OK;
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, done, e);
-    } finally {
-      locks.of(unit).unlock(stamp);
     }
   }
 

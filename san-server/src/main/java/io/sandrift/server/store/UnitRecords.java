@@ -1,6 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.index.FlushGenerations;
+import io.sandrift.server.store.index.FramesRecord;
 import io.sandrift.server.store.index.LayerIndex;
 import io.sandrift.server.store.index.LayeredUnits;
 import io.sandrift.server.store.index.UnitMap;
@@ -161,6 +162,15 @@ final class UnitRecords {
     return mainExtents.get(unit) != UnitMap.NONE;
   }
 
+  /** False only if memory shows that its main extent isn't compressed. Needs no lock. */
+  boolean mayBeCompressed(long unit) {
+    if (!slots.compressed().savings().isAny()) {
+      return false;
+    }
+    long mainExtent = knownMainExtent(unit);
+    return mainExtent == UnitMap.UNKNOWN || slots.compressed().contains(mainExtent);
+  }
+
   boolean isLayered(long unit) {
     return layered.contains(unit);
   }
@@ -216,6 +226,39 @@ final class UnitRecords {
   }
 
   /**
+   * Gives a unit another main extent with the same content, and frees the old one.
+   *
+   * @param frames null if the new one is plain
+   */
+  void replaceMainExtent(long unit, long mainExtent, @Nullable FramesRecord frames)
+      throws RocksDBException {
+    long old = mainExtent(unit);
+    FramesRecord oldFrames = slots.compressed().recordOf(old);
+    // First, since no flush may succeed while a failed entry could still turn up in the index.
+    slots.dirty().markMap();
+    store
+        .index()
+        .writer()
+        .write(
+            summary,
+            unit,
+            batch -> {
+              batch.releaseExtent(summary, old);
+              batch.deleteFrames(summary, old, oldFrames);
+              batch.putExtent(summary, unit, mainExtent);
+              if (frames != null) {
+                batch.putFrames(summary, mainExtent, frames);
+              }
+            });
+    if (frames != null) {
+      slots.compressed().added(mainExtent, frames);
+    }
+    mainExtents.put(unit, mainExtent);
+    slots.dirty().markMap();
+    slots.freeMainExtent(old);
+  }
+
+  /**
    * Changes layers, all or none.
    *
    * @param newMainExtent what the unit gets with them, or {@link UnitMap#NONE}
@@ -264,10 +307,17 @@ final class UnitRecords {
     }
     long mainExtent = mainExtent(unit);
     UnitLayers layers = new UnitLayers(grains(), recorded(unit));
+    FramesRecord frames = slots.compressed().recordOf(mainExtent);
     store
         .index()
         .writer()
-        .write(summary, unit, batch -> batch.deleteUnit(summary, unit, mainExtent, layers));
+        .write(
+            summary,
+            unit,
+            batch -> {
+              batch.deleteUnit(summary, unit, mainExtent, layers);
+              batch.deleteFrames(summary, mainExtent, frames);
+            });
     forgetLayers(unit);
     layers.ownSlots().forEach(slots::freeGrain);
     if (mainExtent != UnitMap.NONE) {
@@ -331,13 +381,13 @@ final class UnitRecords {
     if (hasMainExtent(unit)
         && !isHoleInMainExtent(unit, new BlockMasks.Run(offset, BlockMasks.GRAIN_BYTES))
         && !isHoleInMainExtent(unit, new BlockMasks.Run(last, BlockMasks.GRAIN_BYTES))) {
-      slots.mainExtents().prefetch(mainExtent(unit), offset, length);
+      slots.prefetch(mainExtent(unit), Patch.MAIN, new BlockMasks.Run(offset, length));
     }
   }
 
   /** Reading a hole would fill the page cache with zeros. */
   boolean isHoleInMainExtent(long unit, BlockMasks.Run run) throws IOException {
-    return slots.mainExtents().isKnownHole(mainExtent(unit), run.offset(), run.length());
+    return slots.isKnownHole(mainExtent(unit), run);
   }
 
   /** Has the disk fetch the checksum that a write is going to replace, if memory tells where. */

@@ -6,6 +6,8 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ReadSource;
+import io.sandrift.server.store.compression.CompressedSlot;
+import io.sandrift.server.store.compression.SlotAges;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.index.UnitMap;
@@ -16,6 +18,7 @@ import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * of the store's extent files (data files), and holds either a whole stripe unit or 64 KiB of a
  * snapshot layer. All of the volume's I/O on extent files passes through here, and each write is
  * recorded for the next flush. Safe for all threads; callers hold the stripe unit's lock.
+ *
+ * <p>A compressed main extent is read through its frames. Any change of it throws {@link
+ * CompressedSlotException}.
  *
  * <p>A location is given by the stripe unit's {@code mainExtent}, the {@code slot} of a {@link
  * Patch}, and an {@code offset} from the stripe unit's start.
@@ -36,6 +42,8 @@ final class VolumeSlots {
   private final SlotPool grains;
   private final UnsyncedFiles dirty;
   private final VolumeSpace space;
+  private final CompressedSlots compressed;
+  private final SlotAges ages;
   private final boolean isLogged;
 
   VolumeSlots(ExtentStore store, VolumeSummary volume) {
@@ -44,6 +52,8 @@ final class VolumeSlots {
     this.grains = store.slotPool(BlockMasks.GRAIN_BYTES);
     this.dirty = new UnsyncedFiles(store.unflushedBytes());
     this.space = new VolumeSpace(store.space(), volume.totals().bytes());
+    this.compressed = new CompressedSlots(store, volume);
+    this.ages = store.compression().ages(volume.unitBytes());
     this.isLogged = false;
   }
 
@@ -53,6 +63,8 @@ final class VolumeSlots {
     this.grains = same.grains;
     this.dirty = same.dirty;
     this.space = same.space;
+    this.compressed = same.compressed;
+    this.ages = same.ages;
     this.isLogged = true;
   }
 
@@ -79,6 +91,29 @@ final class VolumeSlots {
     return space;
   }
 
+  CompressedSlots compressed() {
+    return compressed;
+  }
+
+  SlotAges ages() {
+    return ages;
+  }
+
+  /** Null unless the location is in a compressed main extent. May read the index. */
+  private @Nullable CompressedSlot framesOf(long mainExtent, int slot) {
+    return slot == Patch.MAIN ? compressed.find(mainExtent) : null;
+  }
+
+  private boolean isCompressed(long mainExtent, int slot) {
+    return slot == Patch.MAIN && compressed.contains(mainExtent);
+  }
+
+  private void beginChange(long mainExtent, int slot) {
+    if (slot == Patch.MAIN) {
+      compressed.beginChange(mainExtent);
+    }
+  }
+
   /** Adds one of its slots to its space, unless that is done. Needs no lock. */
   void count(SlotPool pool, long slot) {
     int bytes = pool.count(slot);
@@ -91,12 +126,20 @@ final class VolumeSlots {
     return take(mainExtents);
   }
 
+  /** For a rewrite, which {@linkplain #fill fills} it. */
+  long takeMainExtent(SpaceClaim claim) throws IoStatusException {
+    return own(mainExtents, store.space().takeSlot(mainExtents, claim));
+  }
+
   int takeGrain() throws IoStatusException {
     return (int) take(grains);
   }
 
   private long take(SlotPool pool) throws IoStatusException {
-    long slot = store.space().takeSlot(pool, System.nanoTime());
+    return own(pool, store.space().takeSlot(pool, System.nanoTime()));
+  }
+
+  private long own(SlotPool pool, long slot) throws IoStatusException {
     if (slot < 0) {
       throw new IoStatusException(IoStatus.NO_SPACE);
     }
@@ -112,6 +155,7 @@ final class VolumeSlots {
 
   /** To be called when the index doesn't name the slot any more, or never did. */
   void freeMainExtent(long mainExtent) {
+    compressed.freed(mainExtent);
     free(mainExtents, mainExtent);
   }
 
@@ -148,11 +192,26 @@ final class VolumeSlots {
       Zeros.fill(destination);
       return ReadResult.ZEROS;
     }
+    if (isCompressed(mainExtent, slot)) {
+      return readFrames(mainExtent, offset, destination, mayWait);
+    }
     if (mayWait) {
       pool(slot).read(number(mainExtent, slot), within(slot, offset), destination);
       return ReadResult.FROM_FILE;
     }
     return pool(slot).readCached(number(mainExtent, slot), within(slot, offset), destination)
+        ? ReadResult.FROM_FILE
+        : ReadResult.WOULD_WAIT;
+  }
+
+  private ReadResult readFrames(
+      long mainExtent, int offset, ByteBuffer destination, boolean mayWait) throws IOException {
+    if (mayWait) {
+      Objects.requireNonNull(compressed.find(mainExtent)).read(offset, destination);
+      return ReadResult.FROM_FILE;
+    }
+    CompressedSlot frames = compressed.peek(mainExtent);
+    return frames != null && frames.readCached(offset, destination)
         ? ReadResult.FROM_FILE
         : ReadResult.WOULD_WAIT;
   }
@@ -167,6 +226,7 @@ final class VolumeSlots {
       Consumer<@Nullable ByteBuffer> then)
       throws IOException {
     return slot != Patch.NO_SLOT
+        && !isCompressed(mainExtent, slot)
         && pool(slot)
             .readDirectly(queue, number(mainExtent, slot), within(slot, offset), length, then);
   }
@@ -179,7 +239,10 @@ final class VolumeSlots {
   }
 
   void prefetch(long mainExtent, int slot, BlockMasks.Run run) throws IOException {
-    if (slot != Patch.NO_SLOT) {
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    if (frames != null) {
+      frames.prefetch(run.offset(), run.length());
+    } else if (slot != Patch.NO_SLOT) {
       pool(slot).prefetch(number(mainExtent, slot), within(slot, run.offset()), run.length());
     }
   }
@@ -191,13 +254,20 @@ final class VolumeSlots {
       Zeros.fill(destination);
       return null;
     }
-    return pool(slot).salvage(number(mainExtent, slot), within(slot, offset), destination);
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    return frames != null
+        ? frames.salvage(offset, destination)
+        : pool(slot).salvage(number(mainExtent, slot), within(slot, offset), destination);
   }
 
   /** The same for a copy to another store; see {@link ChecksummedFile#rescue}. */
   long @Nullable [] rescue(
       long mainExtent, int slot, int offset, ByteBuffer destination, ReadSource source)
       throws IOException {
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    if (frames != null) {
+      return frames.rescue(offset, destination, source);
+    }
     return slot == Patch.NO_SLOT
         ? salvage(mainExtent, slot, offset, destination)
         : pool(slot).rescue(number(mainExtent, slot), within(slot, offset), destination, source);
@@ -205,6 +275,10 @@ final class VolumeSlots {
 
   /** The stored checksums of a grain's blocks; see {@link ChecksummedFile#storedChecksums}. */
   long[] storedChecksums(long mainExtent, int slot, int grain) throws IOException {
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    if (frames != null) {
+      return frames.storedChecksums(grain);
+    }
     int offset = grain * BlockMasks.GRAIN_BYTES;
     return slot == Patch.NO_SLOT
         ? LongStream.generate(() -> BlockChecksum.OF_ZEROS).limit(BlockMasks.PER_GRAIN).toArray()
@@ -214,29 +288,44 @@ final class VolumeSlots {
 
   /** See {@link ChecksummedFile#checksum}. */
   long checksum(long mainExtent, int slot, int offset) throws IOException {
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    if (frames != null) {
+      return frames.checksum(offset);
+    }
     return slot == Patch.NO_SLOT
         ? BlockChecksum.OF_ZEROS
         : pool(slot).checksum(number(mainExtent, slot), within(slot, offset));
   }
 
   boolean isDamaged(long mainExtent, int slot, int offset, int length) {
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    if (frames != null) {
+      return frames.isDamaged(offset, length);
+    }
     return slot != Patch.NO_SLOT
         && pool(slot).isDamaged(number(mainExtent, slot), within(slot, offset), length);
   }
 
   boolean isUnverified(long mainExtent, int slot, int offset) {
     return slot != Patch.NO_SLOT
+        && !isCompressed(mainExtent, slot)
         && pool(slot)
             .isUnverified(number(mainExtent, slot), within(slot, offset), BlockMasks.BYTES);
   }
 
   /** See {@link SlotPool#acceptUnverified}. */
   void acceptUnverified(long mainExtent, int slot, int offset, int length) throws IOException {
-    pool(slot).acceptUnverified(number(mainExtent, slot), within(slot, offset), length);
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    if (frames != null) {
+      frames.resolveUnverified();
+    } else {
+      pool(slot).acceptUnverified(number(mainExtent, slot), within(slot, offset), length);
+    }
   }
 
   /** See {@link ChecksummedFile#markUnverified}. */
   void markUnverified(long mainExtent, int slot, int offset, long sum) throws IOException {
+    beginChange(mainExtent, slot);
     pool(slot).markUnverified(number(mainExtent, slot), within(slot, offset), sum);
   }
 
@@ -248,6 +337,7 @@ final class VolumeSlots {
   /** See {@link ChecksummedFile#replaceUnverified}. */
   void replaceUnverified(long mainExtent, int slot, int offset, ByteBuffer block)
       throws IOException {
+    beginChange(mainExtent, slot);
     space.add(
         0, pool(slot).replaceUnverified(number(mainExtent, slot), within(slot, offset), block));
   }
@@ -263,7 +353,7 @@ final class VolumeSlots {
   }
 
   void prepare(long mainExtent, int slot) throws IOException {
-    if (!isLogged) {
+    if (!isLogged && !isCompressed(mainExtent, slot)) {
       pool(slot).prepare(numberOrNext(mainExtent, slot));
     }
   }
@@ -289,6 +379,7 @@ final class VolumeSlots {
   void write(
       long mainExtent, int slot, int offset, ByteBuffer source, long @Nullable [] damaged, long now)
       throws IOException {
+    beginChange(mainExtent, slot);
     requireSpace(mainExtent, slot, offset, source.remaining(), now);
     put(mainExtent, slot, offset, source, damaged);
   }
@@ -299,6 +390,7 @@ final class VolumeSlots {
       zero(mainExtent, to, run.offset(), run.length());
       return;
     }
+    beginChange(mainExtent, to);
     if (!store.space().hasHalfTheReserve()) {
       requireSpace(mainExtent, to, run.offset(), run.length(), System.nanoTime());
     }
@@ -311,7 +403,36 @@ final class VolumeSlots {
     }
   }
 
+  /**
+   * Writes to a main extent that a rewrite has taken. The next sync with checksums makes it
+   * durable.
+   */
+  void fill(long mainExtent, int offset, ByteBuffer source, long @Nullable [] damaged)
+      throws IOException {
+    mainExtents.requireChecksums(mainExtent, offset);
+    put(mainExtent, Patch.MAIN, offset, source, damaged);
+    dirty.markChecksums(false, mainExtents.fileIndexOf(mainExtent));
+  }
+
+  /**
+   * Whether zeroing a range has any work to do. In a compressed main extent, it has none where that
+   * reads as zeros, so that a host's weekly trim of its free space rewrites nothing.
+   *
+   * @throws CompressedSlotException if it has, but can't
+   */
+  boolean needsZeroing(long mainExtent, int slot, int offset, int length) throws IOException {
+    CompressedSlot frames = framesOf(mainExtent, slot);
+    if (frames != null && frames.readsAsZeros(offset, length)) {
+      return false;
+    }
+    beginChange(mainExtent, slot);
+    return true;
+  }
+
   void zero(long mainExtent, int slot, int offset, int length) throws IOException {
+    if (!needsZeroing(mainExtent, slot, offset, length)) {
+      return;
+    }
     try {
       space.add(0, pool(slot).zero(number(mainExtent, slot), within(slot, offset), length));
     } finally {
@@ -321,6 +442,7 @@ final class VolumeSlots {
 
   /** See {@link SlotPool#trimAround}. */
   void trimAround(long mainExtent, int offset, int length) throws IOException {
+    beginChange(mainExtent, Patch.MAIN);
     try {
       space.add(0, mainExtents.trimAround(mainExtent, offset, length));
     } finally {
@@ -353,9 +475,26 @@ final class VolumeSlots {
       mark(mainExtent, slot);
     }
     dirty.count(length);
+    if (slot == Patch.MAIN) {
+      ages.wrote(mainExtent);
+    }
     if (!isLogged) {
       store.checksumSyncer().wrote();
     }
+  }
+
+  /** The blocks of a main extent that may have data. Needs no lock. */
+  BitSet blocksWithData(long mainExtent) {
+    CompressedSlot frames = compressed.find(mainExtent);
+    return frames != null ? frames.blocksWithData() : mainExtents.writtenBlocks(mainExtent);
+  }
+
+  /** See {@link ChecksummedFile#isKnownHole}. */
+  boolean isKnownHole(long mainExtent, BlockMasks.Run run) throws IOException {
+    CompressedSlot frames = compressed.find(mainExtent);
+    return frames != null
+        ? frames.isHole(run.offset(), run.length())
+        : mainExtents.isKnownHole(mainExtent, run.offset(), run.length());
   }
 
   /** See {@link SlotPool#restoreWrittenBlock}. */

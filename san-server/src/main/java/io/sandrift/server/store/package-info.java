@@ -19,9 +19,9 @@
  *
  * <p>Opened by the node; the last {@link io.sandrift.server.block.Stage} of requests, on event
  * loops. Threads of its own: one that syncs, two for the write log, one that writes back, one that
- * clears freed slots, one that clears marks, one that scrubs, a few for copies between stores, and
- * a few for I/O that a slow disk would make an event loop wait for. The store knows neither SCSI
- * nor ZooKeeper.
+ * clears freed slots, one that clears marks, one that scrubs, one that compresses, a few that
+ * decompress, a few for copies between stores, and a few for I/O that a slow disk would make an
+ * event loop wait for. The store knows neither SCSI nor ZooKeeper.
  *
  * <p><b>Write paths.</b> {@code WritePath.choose} chooses the path of each write. {@code
  * DiskReplicaStorage} gives it the facts for a replica, and {@code LineageStore} those for a single
@@ -84,6 +84,10 @@
  * <p>A start may find that unsynced writes are lost. {@code IdleSync} protects idle volumes from
  * that, and {@code CachedWrites} exempts volumes whose write cache is unused. For the others,
  * {@code WriteLossReporter} tells the hosts (see docs/explanations/failures.md).
+ *
+ * <p><b>Compression.</b> {@code ColdUnitCompressor} has the main extents of cold stripe units
+ * compressed, where their volume asks for that. A compressed slot never changes: {@code
+ * UnitRewriter} moves the unit to a plain slot first.
  *
  * <p><b>Memory and space.</b> A start reads only a summary of the index. Extent maps are loaded on
  * first use into one {@code StoreCache} for all disks. The cache may evict them at any time, and

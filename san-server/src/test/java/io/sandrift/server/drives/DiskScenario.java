@@ -45,6 +45,7 @@ final class DiskScenario implements Scenario {
   private final Drive drive;
   private final boolean isIsolated;
   private final Host host;
+  private final BusyCompressor compressor;
   private final TestLineage views = new TestLineage();
   private final Map<Long, ExpectedData> snapshots = new TreeMap<>();
   private long branch;
@@ -68,7 +69,8 @@ final class DiskScenario implements Scenario {
     volatile boolean hasEnded;
   }
 
-  DiskScenario(ScenarioLog story, Path directory, Random random) {
+  DiskScenario(ScenarioLog story, Path directory, Random random, BusyCompressor compressor) {
+    this.compressor = compressor;
     this.story = story;
     this.directory = directory;
     this.random = random;
@@ -148,7 +150,7 @@ final class DiskScenario implements Scenario {
     }
     mayHaveUnverifiedBlocks &= blocks > 0;
     // A sync that was in flight may have failed since the start.
-    if (blocks > drive.destroyedBlocks() && run.store.isHealthy()) {
+    if (blocks > drive.destroyedBlocks() * compressor.blocksPerBlock() && run.store.isHealthy()) {
       throw new AssertionError(
           blocks + " blocks can't be read, but the drive has destroyed " + drive.destroyedBlocks());
     }
@@ -197,6 +199,7 @@ final class DiskScenario implements Scenario {
       next.store.run().noteLossReported();
     }
     next.volume = next.store.replica(ID, Host.UNIT);
+    compressor.start(next.store);
     story.tell("run %d has started", runs);
     host.use(device(branch), () -> next.hasEnded);
     // The log opens in the background, and may never do so on this drive.

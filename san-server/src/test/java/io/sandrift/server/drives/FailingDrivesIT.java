@@ -47,20 +47,45 @@ class FailingDrivesIT {
 
   @Test
   void aDiskLosesOnlyWhatItsDriveDestroys() throws Exception {
-    runAll("disk", Seeds.stream(6), 3, DiskScenario::new);
+    runDisks("disk", Seeds.stream(6), new BusyCompressor(false));
+  }
+
+  @Test
+  void aCompressingDiskLosesOnlyTheFramesThatItsDriveDestroys() throws Exception {
+    BusyCompressor compressor = new BusyCompressor(true);
+    runDisks("compressing-disk", Seeds.stream(3), compressor);
+    assertThat(compressor.changes()).isPositive();
+  }
+
+  @Test
+  void aClusterLosesNothingThatASoundDriveHas() throws Exception {
+    runClusters("cluster", Seeds.stream(6), new BusyCompressor(false));
+  }
+
+  @Test
+  void aCompressingClusterLosesNothingThatASoundDriveHas() throws Exception {
+    BusyCompressor compressor = new BusyCompressor(true);
+    runClusters("compressing-cluster", Seeds.stream(3), compressor);
+    assertThat(compressor.changes()).isPositive();
+  }
+
+  private void runDisks(String kind, LongStream seeds, BusyCompressor compressor) throws Exception {
+    runAll(
+        kind, seeds, 3, (story, its, random) -> new DiskScenario(story, its, random, compressor));
   }
 
   /** These mostly wait for leases, so more of them run at once. */
-  @Test
-  void aClusterLosesNothingThatASoundDriveHas() throws Exception {
+  private void runClusters(String kind, LongStream seeds, BusyCompressor compressor)
+      throws Exception {
     runAll(
-        "cluster",
-        Seeds.stream(6),
+        kind,
+        seeds,
         10,
         (story, its, random) -> {
           String root = zookeeper.create().forPath("/" + its.getFileName());
           return new ClusterScenario(
-              new SimulatedSite(story, ENSEMBLE.connectString() + root, its, random), random);
+              new SimulatedSite(story, ENSEMBLE.connectString() + root, its, random, compressor),
+              random);
         });
   }
 

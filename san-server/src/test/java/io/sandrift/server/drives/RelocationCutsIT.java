@@ -86,7 +86,13 @@ class RelocationCutsIT {
     ResourceLeakDetector.Level leaks = ResourceLeakDetector.getLevel();
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // a crash releases nothing
     Runnable giveLogsBack = ScenarioLog.takeLogs();
-    site = new SimulatedSite(story, ENSEMBLE.connectString(), directory, new OneCopyOnTwoDrives());
+    site =
+        new SimulatedSite(
+            story,
+            ENSEMBLE.connectString(),
+            directory,
+            new OneCopyOnTwoDrives(),
+            new BusyCompressor(false));
     try {
       machine = site.holders().get(0);
 

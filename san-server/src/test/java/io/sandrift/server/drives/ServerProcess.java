@@ -114,6 +114,7 @@ final class ServerProcess implements AutoCloseable {
         new HostingServer(machine.id, disks, zookeeper, catalogCache, site.cluster, this::hasEnded);
     parts.push(server);
     server.start();
+    disks.all().forEach(disk -> site.compressor.start(disk.store()));
     isStarted = true;
   }
 

@@ -43,6 +43,7 @@ final class SimulatedSite {
   final Path directory;
   final List<Machine> machines = new ArrayList<>();
   final boolean isWriteThrough;
+  final BusyCompressor compressor;
   final CuratorFramework zookeeper;
   final Volume volume;
   final HostingServer.Cluster cluster;
@@ -61,7 +62,9 @@ final class SimulatedSite {
   /**
    * @param address of ZooKeeper, with an empty root
    */
-  SimulatedSite(ScenarioLog story, String address, Path directory, Random random) {
+  SimulatedSite(
+      ScenarioLog story, String address, Path directory, Random random, BusyCompressor compressor) {
+    this.compressor = compressor;
     this.story = story;
     this.address = address;
     this.random = new Random(random.nextLong());
@@ -139,7 +142,7 @@ final class SimulatedSite {
 
   /** How many blocks may be lost: none, as long as a sound drive has always had all writes. */
   synchronized int excusedBlocks() {
-    return wasExposed ? destroyedBlocks() : 0;
+    return wasExposed ? destroyedBlocks() * compressor.blocksPerBlock() : 0;
   }
 
   /**

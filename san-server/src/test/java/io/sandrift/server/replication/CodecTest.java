@@ -71,7 +71,7 @@ class CodecTest {
             14,
             13,
             new Range(0, 1 << 20),
-            CopiedPart.received(3, List.of(Unpooled.copyInt(1, 2), Unpooled.copyInt(3))),
+            CopiedPart.received(3, List.of(Unpooled.copyInt(1, 2), Unpooled.copyInt(3)), false),
             null),
         new Message.Complete(PARTITION, LINK, ENTRY, ids),
         new Message.AskReadLease(PARTITION, LINK, true),
@@ -125,6 +125,20 @@ class CodecTest {
   @MethodSource("messages")
   void aMessageArrivesAsItWasSent(Message message) {
     assertThat(MessageCodec.decode(sent(message))).isEqualTo(message);
+  }
+
+  @Test
+  void aCopySaysThatItsSourceIsCompressedInALastByteThatOlderServersIgnore() {
+    ByteBuf bytes = sent(copyOfOneGrain(true));
+
+    assertThat(MessageCodec.decode(bytes.slice())).isEqualTo(copyOfOneGrain(true));
+    assertThat(MessageCodec.decode(bytes.slice(0, bytes.readableBytes() - 1)))
+        .isEqualTo(copyOfOneGrain(false));
+  }
+
+  private static Message copyOfOneGrain(boolean isCompressed) {
+    CopiedPart part = CopiedPart.received(3, List.of(Unpooled.copyInt(1, 2)), isCompressed);
+    return new Message.Write(PARTITION, LINK, 14, 13, new Range(0, 1 << 20), part, null);
   }
 
   @ParameterizedTest

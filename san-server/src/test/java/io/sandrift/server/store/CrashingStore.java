@@ -256,6 +256,7 @@ final class CrashingStore implements AutoCloseable {
     return new LayerGarbageCollector(
         volume.records(),
         new UnitIo(ID, volume.records(), store.layers(), store.failures()),
+        volume.rewriter(),
         () -> {
           flush.run();
           return IoStatus.OK;

@@ -61,6 +61,8 @@ class LayerModelTest {
   /** What a power cut keeps or takes as a whole. A replay may bring back a part of a block. */
   private int atomBytes = BlockMasks.BYTES;
 
+  private boolean compresses;
+  private int compressions;
   private int disturbances;
   private int foldedBranches;
 
@@ -101,6 +103,36 @@ class LayerModelTest {
       }
     }
     fold();
+  }
+
+  @Seeded(6)
+  void compressionChangesNoViewAndNoCrashShowsIt(long seed) throws Exception {
+    open(seed);
+    store.files.setHoles(true);
+    store.restart(End.KILL, random);
+    usesLog = seed % 2 == 1;
+    atomBytes = usesLog ? 512 : atomBytes;
+    compresses = true;
+    for (int step = 0; step < 150; step++) {
+      rewriteUnits();
+      if (random.nextInt(15) == 0) {
+        crash();
+      } else {
+        step();
+      }
+    }
+    verify();
+    assertThat(compressions).isPositive();
+  }
+
+  private void rewriteUnits() {
+    long unit = random.nextInt(SIZE / unitBytes);
+    if (random.nextInt(5) == 0) {
+      assertThat(store.volume.rewriter().decompress(unit)).isEqualTo(IoStatus.OK);
+    } else {
+      assertThat(store.volume.rewriter().compress(List.of(unit))).isTrue();
+      compressions += store.store.compression().savings().isAny() ? 1 : 0;
+    }
   }
 
   /** Volumes are rolled back or cloned again and again, and the snapshots between are deleted. */
@@ -195,7 +227,7 @@ class LayerModelTest {
       cloneOrRollBack();
     } else if (what < 78) {
       deletable().limit(1).forEach(this::delete);
-    } else if (what < 81) {
+    } else if (what < 81 && !compresses) {
       deletable().limit(1).forEach(this::deleteAndCompareSpace);
     } else if (what < 86) {
       collectBesideWrites();
@@ -396,6 +428,9 @@ class LayerModelTest {
   private void disturb() {
     while (disturbances > 0 && !store.hasCrashed() && random.nextBoolean()) {
       disturbances--;
+      if (compresses) {
+        rewriteUnits();
+      }
       switch (random.nextInt(8)) {
         case 0 -> snapshot();
         case 1 -> flush();
@@ -472,6 +507,9 @@ class LayerModelTest {
     store.crashAfter(random.nextInt(25));
     for (int i = random.nextInt(4); i > 0 && !store.hasCrashed(); i--) {
       change();
+    }
+    if (compresses) {
+      rewriteUnits();
     }
     if (usesLog && random.nextInt(4) == 0) {
       store.store.log().checkpoint();

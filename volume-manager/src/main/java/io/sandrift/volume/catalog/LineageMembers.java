@@ -135,16 +135,22 @@ public final class LineageMembers {
   }
 
   /**
-   * Copies a volume's replicas, min-in-sync and disk class to the lineage's other volumes, since
-   * all share their partitions.
+   * Copies a volume's replicas, min-in-sync, disk class and compression to the lineage's other
+   * volumes, since all share their partitions.
+   *
+   * @param withCompression only if that has changed: a clone that 0.7 has made always begins with
+   *     off
    */
-  List<CuratorOp> copyReplicationSettings(Volume volume) throws Exception {
-    JsonNode shared =
+  List<CuratorOp> copyReplicationSettings(Volume volume, boolean withCompression) throws Exception {
+    ObjectNode shared =
         Json.MAPPER
             .createObjectNode()
             .put("replicas", volume.live().replicas())
             .put("minInSync", volume.live().minInSync())
             .put("diskClass", volume.live().diskClass());
+    if (withCompression) {
+      shared.put(CompressionMode.FIELD, volume.live().compression());
+    }
     List<CuratorOp> operations = new ArrayList<>();
     operations.add(
         zookeeper.transactionOp().check().withVersion(version()).forPath(znode.getPath()));

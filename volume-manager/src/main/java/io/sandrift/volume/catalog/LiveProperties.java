@@ -91,7 +91,16 @@ public record LiveProperties(
             byDefault = "striped",
             setting = "volume.locality",
             form = "striped|local|auto")
-        String locality) {
+        String locality,
+    @Described(
+            title = "Compression",
+            words =
+                "cold compresses the data that nobody has written for a week, which slows their"
+                    + " reads and their next write; its clones share it",
+            byDefault = "off",
+            setting = "volume.compression",
+            form = "off|cold")
+        String compression) {
 
   public LiveProperties {
     // Checks the limits, and keeps the burst in one spelling.

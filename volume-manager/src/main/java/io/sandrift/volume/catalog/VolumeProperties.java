@@ -41,7 +41,14 @@ public final class VolumeProperties {
 
   /** The fields that a clone can't choose: it is stored in its parent's partitions. */
   public static final List<String> OF_LINEAGE =
-      List.of("blockBytes", "stripeUnitBytes", "partitions", "replicas", "minInSync", "diskClass");
+      List.of(
+          "blockBytes",
+          "stripeUnitBytes",
+          "partitions",
+          "replicas",
+          "minInSync",
+          "diskClass",
+          CompressionMode.FIELD);
 
   /** The properties of a volume for which only name and size are given. */
   public static final FixedProperties DEFAULTS =

@@ -224,19 +224,23 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
           Znodes.commit(
               zookeeper,
               operations,
-              "a volume's replicas, min-in-sync and disk class change together with those of its linked clones, so remove labels from these, or delete some and purge them from the trash");
+              "a volume's replicas, min-in-sync, disk class and compression change together with those of its linked clones, so remove labels from these, or delete some and purge them from the trash");
           return Optional.of(changed.written());
         });
   }
 
   private List<CuratorOp> changesOfRelatives(Volume before, Volume after) throws Exception {
+    boolean changesCompression = !before.live().compression().equals(after.live().compression());
     if (before.live().replicas() == after.live().replicas()
         && before.live().minInSync() == after.live().minInSync()
-        && before.live().diskClass().equals(after.live().diskClass())) {
+        && before.live().diskClass().equals(after.live().diskClass())
+        && !changesCompression) {
       return List.of();
     }
     Optional<LineageMembers> members = LineageMembers.of(zookeeper, after);
-    return members.isPresent() ? members.get().copyReplicationSettings(after) : List.of();
+    return members.isPresent()
+        ? members.get().copyReplicationSettings(after, changesCompression)
+        : List.of();
   }
 
   @Override

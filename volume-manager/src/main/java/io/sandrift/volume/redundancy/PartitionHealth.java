@@ -173,7 +173,7 @@ public record PartitionHealth(
 
   /** The size of the volume's partitions, by the server whose copies are largest. */
   public long meanBytes() {
-    return reports.values().stream().mapToLong(VolumeReplicaReport::partitionBytes).max().orElse(0);
+    return reports.values().stream().mapToLong(VolumeReplicaReport::storedBytes).max().orElse(0);
   }
 
   /** The last epoch at which a server's copy was in sync; 0 if it doesn't say. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replicas by partition number
  * @param partitionBytes the mean size of the server's replicas
+ * @param savedBytes how much of that compression saves
  * @param bytesPerSecond the rate at which the server sends data to this volume's resyncing replicas
  * @param fault why none of the server's replicas can be used; null if they can
  * @param withoutRoom reported by a primary: the servers that lack the free space for missing
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record VolumeReplicaReport(
     Map<Integer, Replica> replicas,
     long partitionBytes,
+    long savedBytes,
     long bytesPerSecond,
     @Nullable Fault fault,
     Set<String> withoutRoom,
@@ -62,18 +64,43 @@ public record VolumeReplicaReport(
       long bytesPerSecond,
       @Nullable Fault fault,
       Set<String> withoutRoom) {
-    this(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, Set.of(), AbsentDisks.NONE);
+    this(
+        replicas,
+        partitionBytes,
+        0,
+        bytesPerSecond,
+        fault,
+        withoutRoom,
+        Set.of(),
+        AbsentDisks.NONE);
   }
 
   /** The same, with these partitions on a disk that can't be used. */
   public VolumeReplicaReport withLost(Set<Integer> partitions) {
     return new VolumeReplicaReport(
-        replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, partitions, absent);
+        replicas,
+        partitionBytes,
+        savedBytes,
+        bytesPerSecond,
+        fault,
+        withoutRoom,
+        partitions,
+        absent);
+  }
+
+  public VolumeReplicaReport withSaved(long bytes) {
+    return new VolumeReplicaReport(
+        replicas, partitionBytes, bytes, bytesPerSecond, fault, withoutRoom, lost, absent);
+  }
+
+  /** The space that a copy of one of the server's replicas takes at most, on average. */
+  public long storedBytes() {
+    return partitionBytes - savedBytes;
   }
 
   public VolumeReplicaReport with(AbsentDisks disks) {
     return new VolumeReplicaReport(
-        replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, disks);
+        replicas, partitionBytes, savedBytes, bytesPerSecond, fault, withoutRoom, lost, disks);
   }
 
   public VolumeReplicaReport(
@@ -104,7 +131,7 @@ public record VolumeReplicaReport(
           }
         });
     return new VolumeReplicaReport(
-        telling, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, absent);
+        telling, partitionBytes, savedBytes, bytesPerSecond, fault, withoutRoom, lost, absent);
   }
 
   boolean findsNoSpaceAt(ServerId server) {
@@ -114,7 +141,7 @@ public record VolumeReplicaReport(
   /** The same, of a server with that fault. */
   public VolumeReplicaReport with(Fault found) {
     return new VolumeReplicaReport(
-        replicas, partitionBytes, bytesPerSecond, found, withoutRoom, lost, absent);
+        replicas, partitionBytes, savedBytes, bytesPerSecond, found, withoutRoom, lost, absent);
   }
 
   /**

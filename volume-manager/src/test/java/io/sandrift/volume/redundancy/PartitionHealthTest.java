@@ -22,6 +22,16 @@ class PartitionHealthTest {
   }
 
   @Test
+  void aRebuildNeedsTheSpaceOfTheLargestCopyAsItIsStored() {
+    VolumeReplicaReport plain = new VolumeReplicaReport(Map.of(), 100, 0);
+    Map<ServerId, VolumeReplicaReport> reports =
+        Map.of(A, plain.withSaved(60), B, plain.withSaved(50));
+
+    assertThat(new PartitionHealth(0, PartitionState.first(List.of(A, B)), reports).meanBytes())
+        .isEqualTo(50);
+  }
+
+  @Test
   void aStaleCopyIsKeptWhileThePrimaryRunsWithoutItsDisk() {
     assertThat(survivesLossOfA(Map.of(A, DISK_LOST, B, DISK_LOST))).isFalse();
     assertThat(

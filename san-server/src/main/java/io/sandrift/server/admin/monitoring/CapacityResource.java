@@ -11,6 +11,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
+import io.sandrift.server.disks.DiskCompression;
 import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.Forecast;
@@ -27,7 +28,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,28 +45,34 @@ public final class CapacityResource implements AdminResource {
 
   /** A server's reply to the others: the part of its space that only it knows. */
   record ServerForecast(
-      @JsonUnwrapped @Nullable Growth growth, @Nullable List<CapacityView.OfClass> classes) {
-    static final ServerForecast UNKNOWN = new ServerForecast(null, null);
+      @JsonUnwrapped @Nullable Growth growth,
+      @Nullable List<CapacityView.OfClass> classes,
+      @Nullable Long savedBytes) {
+    static final ServerForecast UNKNOWN = new ServerForecast(null, null, null);
   }
 
   private final Capacity capacity;
   private final DiskSpaces disks;
   private final WritableSpace writable;
+  private final LongSupplier savedBytes;
   private final Supplier<List<ServerId>> forecasters;
   private final PeerQueries peers;
 
   /**
+   * @param savedBytes what compression saves at this server
    * @param forecasters the running servers that keep trends
    */
   public CapacityResource(
       Capacity capacity,
       DiskSpaces disks,
       WritableSpace writable,
+      LongSupplier savedBytes,
       Supplier<List<ServerId>> forecasters,
       PeerQueries peers) {
     this.capacity = capacity;
     this.disks = disks;
     this.writable = writable;
+    this.savedBytes = savedBytes;
     this.forecasters = forecasters;
     this.peers = peers;
     peers.serve(TOPIC, (from, question) -> AnswerJson.write(ownForecast()));
@@ -93,22 +102,35 @@ public final class CapacityResource implements AdminResource {
           }
           servers.add(
               new CapacityView.Server(
-                  id.value(), view(space), forecast.growth(), forecast.classes()));
+                  id.value(),
+                  view(space),
+                  forecast.savedBytes(),
+                  forecast.growth(),
+                  forecast.classes()));
         });
     Optional<CapacityView.Server> fullFirst =
         servers.stream()
             .filter(server -> fullInSeconds(server) < Long.MAX_VALUE)
             .min(Comparator.comparingLong(CapacityResource::fullInSeconds));
+    List<String> warnings = new ArrayList<>(capacity.warnings(moreBytes));
+    long saved = 0;
+    for (CapacityView.Server server : servers) {
+      long its = Objects.requireNonNullElse(server.savedBytes(), 0L);
+      DiskCompression.risk("server " + server.id(), server.space().freeBytes(), its, 100)
+          .ifPresent(warnings::add);
+      saved += its;
+    }
     exchange.answer(
         new CapacityView(
             view(Space.total(spaces.values(), capacity.provisionedBytes() + moreBytes)),
+            unlessZero(saved),
             capacity.overcommitPercent(),
             servers,
             missing,
             fullFirst.map(CapacityView.Server::id).orElse(null),
             fullFirst.map(CapacityView.Server::growth).orElse(null),
             writable.headroom().stream().map(CapacityResource::view).toList(),
-            capacity.warnings(moreBytes)));
+            warnings));
   }
 
   private ServerForecast ownForecast() {
@@ -116,7 +138,12 @@ public final class CapacityResource implements AdminResource {
         disks.classes().stream().map(CapacityResource::view).toList();
     return new ServerForecast(
         capacity.settledForecast().map(CapacityResource::growth).orElse(null),
-        classes.isEmpty() ? null : classes);
+        classes.isEmpty() ? null : classes,
+        unlessZero(savedBytes.getAsLong()));
+  }
+
+  private static @Nullable Long unlessZero(long bytes) {
+    return bytes == 0 ? null : bytes;
   }
 
   private static Growth growth(Forecast forecast) {

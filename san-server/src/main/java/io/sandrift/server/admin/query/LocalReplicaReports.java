@@ -90,11 +90,13 @@ public final class LocalReplicaReports
             reports.put(
                 volume.spec().id().toString(),
                 new VolumeReplicaReport(
-                    its,
-                    partitionBytes(volume),
-                    Math.round(ratePerWeight * weight(its)),
-                    null,
-                    serversOutOfSpace(volume.spec().id()))));
+                        its,
+                        partitionBytes(volume),
+                        Math.round(ratePerWeight * weight(its)),
+                        null,
+                        serversOutOfSpace(volume.spec().id()))
+                    .withSaved(
+                        perPartition(volume, served.savings(volume.spec().id()).savedBytes()))));
     if (hasDiskFailed.getAsBoolean()) {
       volumes
           .allHosted()
@@ -214,7 +216,11 @@ public final class LocalReplicaReports
 
   /** In whole extents, as a resync's backlog and its rate count them. */
   private long partitionBytes(HostedLineage volume) {
-    return served.extentBytes(volume.spec().id()) / Math.max(1, held(volume).count());
+    return perPartition(volume, served.extentBytes(volume.spec().id()));
+  }
+
+  private long perPartition(HostedLineage volume, long bytes) {
+    return bytes / Math.max(1, held(volume).count());
   }
 
   private Stream<PartitionState> held(HostedLineage volume) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.ServedVolumes.Requests;
+import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -45,6 +46,7 @@ public final class UsageQuery {
   public record Share(
       long allocatedBytes,
       long extentBytes,
+      Savings savings,
       int sessions,
       Requests requests,
       boolean isOnline,
@@ -151,6 +153,7 @@ public final class UsageQuery {
   public static Share total(Collection<Share> shares) {
     long bytes = 0;
     long extentBytes = 0;
+    Savings savings = Savings.NONE;
     int sessions = 0;
     Requests requests = Requests.NONE;
     boolean isOnline = false;
@@ -158,6 +161,7 @@ public final class UsageQuery {
     for (Share share : shares) {
       bytes += share.allocatedBytes();
       extentBytes += share.extentBytes();
+      savings = savings.plus(share.savings());
       sessions += share.sessions();
       requests = requests.plus(share.requests());
       isOnline |= share.isOnline();
@@ -165,17 +169,21 @@ public final class UsageQuery {
         missing.add(share.missing());
       }
     }
-    return new Share(bytes, extentBytes, sessions, requests, isOnline, String.join("; ", missing));
+    return new Share(
+        bytes, extentBytes, savings, sessions, requests, isOnline, String.join("; ", missing));
   }
 
   private JsonNode volumes(JsonNode question) {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     for (JsonNode id : question.path("ids")) {
       ServedVolumes.Served here = served.served(VolumeId.parse(id.asText()));
+      Savings savings = served.savings(VolumeId.parse(id.asText()));
       answer
           .putObject(id.asText())
           .put("allocatedBytes", here.allocatedBytes())
           .put("extentBytes", served.extentBytes(VolumeId.parse(id.asText())))
+          .put("plainBytes", savings.plainBytes())
+          .put("storedBytes", savings.storedBytes())
           .put("sessions", here.sessions())
           .put("localRequests", here.requests().local())
           .put("requests", here.requests().all())
@@ -201,12 +209,13 @@ public final class UsageQuery {
   private static Share share(PeerQueries.Reply reply, VolumeId volume) {
     JsonNode view = reply.view();
     if (view == null) {
-      return new Share(0, 0, 0, Requests.NONE, false, reply.missing());
+      return new Share(0, 0, Savings.NONE, 0, Requests.NONE, false, reply.missing());
     }
     JsonNode share = view.path(volume.toString());
     return new Share(
         share.path("allocatedBytes").asLong(),
         share.path("extentBytes").asLong(),
+        new Savings(share.path("plainBytes").asLong(), share.path("storedBytes").asLong()),
         share.path("sessions").asInt(),
         new Requests(share.path("localRequests").asLong(), share.path("requests").asLong()),
         share.path("online").asBoolean(),

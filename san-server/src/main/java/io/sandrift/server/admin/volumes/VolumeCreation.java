@@ -12,6 +12,7 @@ import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.CompanionZnodes;
+import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.Labels;
@@ -64,7 +65,7 @@ public final class VolumeCreation {
   private final Defaults defaults;
 
   /** What the settings give a new volume. */
-  public record Defaults(DefaultCacheMode cacheMode, String locality) {}
+  public record Defaults(DefaultCacheMode cacheMode, String locality, String compression) {}
 
   public VolumeCreation(
       TransactionalCatalog catalog,
@@ -117,6 +118,7 @@ public final class VolumeCreation {
                 .objectNode()
                 .put(CacheMode.FIELD, defaults.cacheMode().setting().word())
                 .put("locality", defaults.locality())
+                .put(CompressionMode.FIELD, defaults.compression())
                 .put(
                     "partitions",
                     FixedProperties.partitionsFor(

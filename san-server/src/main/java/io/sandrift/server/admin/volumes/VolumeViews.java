@@ -12,6 +12,8 @@ import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.volume.api.volumes.PropertiesView;
 import io.sandrift.volume.api.volumes.VolumeList;
 import io.sandrift.volume.api.volumes.VolumeView;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.listing.Slice;
@@ -124,6 +126,13 @@ public final class VolumeViews {
   /** The view that answers a creation or a change, with the warnings that the request deserves. */
   VolumeView viewWithWarnings(Volume volume, RequestBody asked, boolean provisionsMore) {
     List<String> all = new ArrayList<>(provisionsMore ? warnings.apply(volume) : List.of());
+    if (asked.has(CompressionMode.FIELD)
+        && CompressionMode.of(volume.live()) != CompressionMode.OFF
+        && volume.fixed().stripeUnitBytes() > CompressionMode.MAX_STRIPE_UNIT_BYTES) {
+      all.add(
+          "volume '%s' won't be compressed, since its stripe units are larger than %s"
+              .formatted(volume.name(), new ByteSize(CompressionMode.MAX_STRIPE_UNIT_BYTES)));
+    }
     if (asked.has("serviceClass")) {
       classes.warningFor(volume).ifPresent(all::add);
     }
@@ -190,6 +199,9 @@ public final class VolumeViews {
         PropertiesView.of(volume.live(), volume.fixed()),
         volume.labels().values(),
         isCountedHere ? total.allocatedBytes() : 0,
+        isCountedHere && total.savings().isAny()
+            ? new VolumeView.Compressed(total.savings().plainBytes(), total.savings().storedBytes())
+            : null,
         volume.created(),
         volume.targetName(),
         volume.status().isProtected(),

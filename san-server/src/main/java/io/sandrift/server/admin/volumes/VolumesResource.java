@@ -11,6 +11,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.NamedLineage;
+import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LiveProperties;
 import io.sandrift.volume.catalog.Volume;
@@ -180,12 +181,14 @@ public final class VolumesResource implements AdminResource {
     BooleanSupplier mayChangeRelatives =
         () -> lineageLookup.of(before).relativesOf(before).stream().allMatch(caller::sees);
     boolean changesDisks = !after.live().diskClass().equals(before.live().diskClass());
+    boolean changesCompression =
+        CompressionMode.of(after.live()) != CompressionMode.of(before.live());
     ReplicaChange.Verdict verdict =
         ReplicaChange.of(before.live(), after.live())
             .judge(
                 mayChangeRelatives, () -> lineageLookup.of(before).oldest().equals(before.name()));
     if (verdict == ReplicaChange.Verdict.REACHES_OTHERS
-        || (changesDisks && !mayChangeRelatives.getAsBoolean())) {
+        || ((changesDisks || changesCompression) && !mayChangeRelatives.getAsBoolean())) {
       // An administrator can clone across a prefix.
       throw new Problem(
           403,

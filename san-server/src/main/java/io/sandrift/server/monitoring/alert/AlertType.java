@@ -32,6 +32,7 @@ public enum AlertType {
   COPIES_DIFFERED("CopiesDiffered", "critical", Duration.ZERO),
   OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),
   SAFE_SPACE_LOW("SafeSpaceLow", "warning", Duration.ofSeconds(10)),
+  SAVINGS_AT_RISK("SavingsAtRisk", "warning", Duration.ZERO),
   ZONE_AT_RISK("ZoneAtRisk", "warning", Duration.ofSeconds(30)),
   STORE_FULL_SOON("StoreFullSoon", "warning", Duration.ZERO),
   STORE_FILLING("StoreFilling", "warning", Duration.ZERO),

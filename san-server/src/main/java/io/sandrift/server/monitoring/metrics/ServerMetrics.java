@@ -138,6 +138,18 @@ public final class ServerMetrics {
       gauge("sandrift_server_slow", "", null, "1 if the other servers find this one slow.");
   public static final Metric DISK_USED =
       gauge("sandrift_disk_used_bytes", "bytes", "disk", "Space that volumes use on the disk.");
+  public static final Metric DISK_COMPRESSED =
+      gauge(
+          "sandrift_disk_compressed_bytes",
+          "bytes",
+          "disk",
+          "Space that compressed data use on the disk.");
+  public static final Metric DISK_SAVED =
+      gauge(
+          "sandrift_disk_saved_bytes",
+          "bytes",
+          "disk",
+          "Space that compression saves on the disk, until hosts overwrite those data.");
   public static final Metric DISK_CAPACITY =
       gauge(
           "sandrift_disk_capacity_bytes",

@@ -25,7 +25,10 @@ public enum Feature {
   AUDIT_FORWARDING(10),
 
   /** A server reports the progress of a rotation of the disk key, and raises its alert. */
-  DISK_KEY_ROTATION(10);
+  DISK_KEY_ROTATION(10),
+
+  /** A server compresses cold data, and the copies of them that it receives. */
+  COMPRESSION(10);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =

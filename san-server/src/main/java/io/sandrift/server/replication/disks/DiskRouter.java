@@ -309,6 +309,11 @@ public final class DiskRouter implements Stage, ExtentUsage {
     return extents().bytesByPartition(of);
   }
 
+  @Override
+  public boolean hasCompressedUnits() {
+    return extents().hasCompressedUnits();
+  }
+
   /**
    * Refuses while an added disk still has the partition's record, which must be erased first. That
    * happens when a disk has just returned.

@@ -12,6 +12,7 @@ import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
@@ -321,6 +322,12 @@ public final class Disks {
 
   public long extentBytes(VolumeId id) {
     return all().stream().mapToLong(disk -> disk.store().extentBytes(id)).sum();
+  }
+
+  public Savings savings(VolumeId id) {
+    return all().stream()
+        .map(disk -> disk.store().compression().savings(id))
+        .reduce(Savings.NONE, Savings::plus);
   }
 
   public long allocatedBytes(VolumeId id) {

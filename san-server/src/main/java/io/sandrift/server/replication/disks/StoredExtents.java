@@ -45,6 +45,11 @@ record StoredExtents(LineageSpec spec, Locations locations, Map<Integer, Lineage
     return bytes;
   }
 
+  @Override
+  public boolean hasCompressedUnits() {
+    return stores.values().stream().anyMatch(LineageStore::hasCompressedUnits);
+  }
+
   /** Only an open lineage frees units. */
   @Override
   public IoStatus erase(long unit) {

@@ -12,6 +12,7 @@ import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.UncheckedIOException;
@@ -48,9 +49,13 @@ final class ResyncAdmission implements AutoCloseable {
    */
   record Resync(int partition, long bytes, long bytesToCopy) {
 
-    /** How much a replica of that size will grow; negative if it will shrink. */
-    long growth(long ownBytes) {
-      return Math.min(bytesToCopy, bytes - ownBytes);
+    /**
+     * How much a replica of that size will grow; negative if it will shrink.
+     *
+     * @param maxBytesPerByte by how much one copied byte can make it grow
+     */
+    long growth(long ownBytes, int maxBytesPerByte) {
+      return Math.min(bytesToCopy * maxBytesPerByte, bytes - ownBytes);
     }
   }
 
@@ -160,6 +165,11 @@ final class ResyncAdmission implements AutoCloseable {
             ANSWER_TIMEOUT);
     return () -> {
       long[] own = volume.extents().bytesByPartition(volume.layout());
+      // One copied grain decompresses its whole stripe unit.
+      int perByte =
+          volume.extents().hasCompressedUnits()
+              ? volume.layout().unitBytes() / BlockMasks.GRAIN_BYTES
+              : 1;
       List<Resync> resyncs =
           answers.join().values().stream()
               .flatMap(answer -> answer.resyncs().stream())
@@ -169,7 +179,9 @@ final class ResyncAdmission implements AutoCloseable {
           resyncs.stream()
               .map(resync -> new PartitionId(map.volume(), resync.partition()))
               .collect(Collectors.toSet()),
-          resyncs.stream().mapToLong(resync -> resync.growth(own[resync.partition()])).sum());
+          resyncs.stream()
+              .mapToLong(resync -> resync.growth(own[resync.partition()], perByte))
+              .sum());
     };
   }
 

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +65,7 @@ final class PlanInputs implements AutoCloseable {
   /**
    * What one server says.
    *
-   * @param usedBytes by volume and partition
+   * @param usedBytes by volume and partition, also of those for which another server reports
    * @param rates likewise
    */
   private record Answer(
@@ -133,10 +135,9 @@ final class PlanInputs implements AutoCloseable {
       for (int p = 0; p < map.size(); p++) {
         ServerId owner = reporter(map.entry(p), answers.keySet());
         Answer answer = answers.get(owner);
-        long used = 0;
+        long used = largestCopy(volume.id(), p, map.entry(p), answers);
         double operations = 0;
         if (answer != null) {
-          used = answer.usedBytes.getOrDefault(volume.id(), Map.of()).getOrDefault(p, 0L);
           PartitionRate rate = answer.rates.getOrDefault(volume.id(), Map.of()).get(p);
           operations = rate == null ? 0 : rate.operationsPerSecond();
         }
@@ -159,6 +160,17 @@ final class PlanInputs implements AutoCloseable {
     Map<Integer, PartitionRate> all = new TreeMap<>();
     ask().values().forEach(answer -> all.putAll(answer.rates.getOrDefault(volume, Map.of())));
     return all;
+  }
+
+  /** Each server compresses in its own time, and a rebuild is as large as its source. */
+  private static long largestCopy(
+      VolumeId volume, int partition, PartitionState entry, Map<ServerId, Answer> answers) {
+    return Stream.concat(entry.inSync().stream(), Stream.of(entry.primary()))
+        .map(answers::get)
+        .filter(Objects::nonNull)
+        .mapToLong(its -> its.usedBytes.getOrDefault(volume, Map.of()).getOrDefault(partition, 0L))
+        .max()
+        .orElse(0);
   }
 
   private Map<ServerId, Answer> ask() {
@@ -206,8 +218,8 @@ final class PlanInputs implements AutoCloseable {
     room.roomByClass().forEach(node.putObject("roomByClass")::put);
     ArrayNode all = node.putArray("volumes");
     for (HostedLineage volume : volumes.allHosted()) {
-      ArrayNode partitions =
-          all.addObject().put("id", volume.spec().id().toString()).putArray("partitions");
+      ObjectNode its = all.addObject().put("id", volume.spec().id().toString());
+      ArrayNode partitions = its.putArray("partitions");
       long[] used = volume.extents().bytesByPartition(volume.layout());
       for (int p = 0; p < used.length; p++) {
         if (volume.gates().owns(p)) {
@@ -218,6 +230,8 @@ final class PlanInputs implements AutoCloseable {
               .add(used[p])
               .add(rate.operationsPerSecond())
               .add(rate.bytesPerSecond());
+        } else if (used[p] > 0) {
+          its.withArrayProperty("copies").addArray().add(p).add(used[p]);
         }
       }
     }
@@ -242,12 +256,13 @@ final class PlanInputs implements AutoCloseable {
     if (extents == null) {
       return;
     }
-    ArrayNode partitions = all.addObject().put("id", closed.id().toString()).putArray("partitions");
+    ObjectNode its = all.addObject().put("id", closed.id().toString());
     long[] used = extents.bytesByPartition(closed.layout());
     PartitionMap map = closed.map().unpack();
     for (int p = 0; p < used.length; p++) {
-      if (used[p] > 0 && reporter(map.entry(p), present).equals(self)) {
-        partitions.addArray().add(p).add(used[p]);
+      if (used[p] > 0) {
+        boolean reports = reporter(map.entry(p), present).equals(self);
+        its.withArrayProperty(reports ? "partitions" : "copies").addArray().add(p).add(used[p]);
       }
     }
   }
@@ -258,6 +273,10 @@ final class PlanInputs implements AutoCloseable {
     Map<VolumeId, Map<Integer, PartitionRate>> rates = new HashMap<>();
     for (JsonNode volume : node.path("volumes")) {
       VolumeId id = VolumeId.parse(volume.path("id").asText());
+      for (JsonNode copy : volume.path("copies")) {
+        used.computeIfAbsent(id, key -> new HashMap<>())
+            .put(copy.path(0).asInt(), copy.path(1).asLong());
+      }
       for (JsonNode partition : volume.path("partitions")) {
         int number = partition.path(0).asInt();
         used.computeIfAbsent(id, key -> new HashMap<>()).put(number, partition.path(1).asLong());

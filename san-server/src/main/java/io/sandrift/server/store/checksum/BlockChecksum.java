@@ -66,7 +66,7 @@ public final class BlockChecksum {
   }
 
   /** A partly lost block gets the old checksum, since it may be sent to a server of version 0.6. */
-  static long of(long crc, int lostSectors) {
+  public static long of(long crc, int lostSectors) {
     return lostSectors == 0
         ? WHOLE | (crc & LOW_BITS)
         : DAMAGED | ((long) lostSectors << 24) | (oldOf(crc) & SHORT_CRC);
@@ -89,7 +89,7 @@ public final class BlockChecksum {
   /**
    * For a block that didn't match. It is good again if the disk gives the right bytes after all.
    */
-  static long mismatched(long checksum) {
+  public static long mismatched(long checksum) {
     return isDamaged(checksum) ? checksum : DAMAGED | (checksum & SHORT_CRC);
   }
 

@@ -370,15 +370,21 @@ final class BlockInspector {
 
   /** On a full disk the blocks stay without checksums, so that they can still be written over. */
   void providePage(long position) throws IOException {
-    int page = ChecksummedFile.spanAt(position);
-    if (!checksums.hasPage(page) && disk.hasFreeSpace()) {
+    if (!checksums.hasPage(ChecksummedFile.spanAt(position)) && disk.hasFreeSpace()) {
       try {
-        checksums.addPage(
-            page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
+        requirePage(position);
       } catch (IOException e) {
         LOG.debug(
             "the blocks at byte {} of {} get their checksums later", position, data.path(), e);
       }
+    }
+  }
+
+  /** The same, also out of the reserve. */
+  void requirePage(long position) throws IOException {
+    int page = ChecksummedFile.spanAt(position);
+    if (!checksums.hasPage(page)) {
+      checksums.addPage(page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
     }
   }
 }

@@ -13,7 +13,7 @@ public final class ChecksumException extends IOException {
 
   private final boolean isUnverified;
 
-  ChecksumException(Path file, long position, boolean isUnverified) {
+  public ChecksumException(Path file, long position, boolean isUnverified) {
     super(file + " doesn't match its checksums in what was read from byte " + position);
     this.isUnverified = isUnverified;
   }

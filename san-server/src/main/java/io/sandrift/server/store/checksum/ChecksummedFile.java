@@ -416,6 +416,13 @@ public final class ChecksummedFile implements ExtentFile {
     }
   }
 
+  /** Has the next write to a span get checksums, even on a full disk. */
+  public void requireChecksums(long position) throws IOException {
+    synchronized (locks.of(position)) {
+      inspector.requirePage(position);
+    }
+  }
+
   /** Marks a region. Each change does so itself, but with locks held. */
   public void prepare(long position) throws IOException {
     marks.mark(StaleChecksumMap.regionOf(position));

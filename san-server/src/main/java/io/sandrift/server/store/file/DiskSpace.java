@@ -78,6 +78,13 @@ public final class DiskSpace {
     return freeBytes(now) > -reserveBytes / 2;
   }
 
+  /**
+   * Whether more than a quarter of the reserve is there, for writes that free more than they take.
+   */
+  public boolean hasAQuarterOfTheReserve(long now) {
+    return freeBytes(now) > -reserveBytes / 4 * 3;
+  }
+
   /** The last result of {@link #hasFreeSpace}. */
   public boolean hadFreeSpace() {
     return freeBytes > 0;

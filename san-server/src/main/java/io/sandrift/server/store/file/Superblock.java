@@ -35,7 +35,12 @@ public record Superblock(int format, String id) {
   /** Added to any of those for good, before the first slot beyond 64 TiB is used. */
   private static final int WITH_HIGH_SLOTS = JOURNAL_FORMAT + WITH_LOG;
 
-  private static final int NEWEST_FORMAT = JOURNAL_FORMAT + WITH_LOG + WITH_HIGH_SLOTS;
+  /**
+   * Added to any of those before the first unit is compressed, until an orderly stop without one.
+   */
+  private static final int WITH_COMPRESSION = 2 * WITH_HIGH_SLOTS;
+
+  private static final int NEWEST_FORMAT = 2 * WITH_COMPRESSION;
 
   /**
    * The file's fields.
@@ -49,11 +54,15 @@ public record Superblock(int format, String id) {
   }
 
   public boolean hasLog() {
-    return format - forHighSlots() > JOURNAL_FORMAT;
+    return format - forCompression() - forHighSlots() > JOURNAL_FORMAT;
   }
 
   private int forHighSlots() {
-    return format > WITH_HIGH_SLOTS ? WITH_HIGH_SLOTS : 0;
+    return format - forCompression() > WITH_HIGH_SLOTS ? WITH_HIGH_SLOTS : 0;
+  }
+
+  private int forCompression() {
+    return format > WITH_COMPRESSION ? WITH_COMPRESSION : 0;
   }
 
   private int formatWithoutLog() {
@@ -112,7 +121,8 @@ public record Superblock(int format, String id) {
 
   public static void setLog(Path file, boolean hasLog) throws IOException {
     Superblock now = read(file);
-    new Superblock(now.formatWithoutLog() + (hasLog ? WITH_LOG : 0) + now.forHighSlots(), now.id)
+    int forOthers = now.forHighSlots() + now.forCompression();
+    new Superblock(now.formatWithoutLog() + (hasLog ? WITH_LOG : 0) + forOthers, now.id)
         .write(file);
   }
 
@@ -120,6 +130,14 @@ public record Superblock(int format, String id) {
     Superblock now = read(file);
     if (now.forHighSlots() == 0) {
       new Superblock(now.format + WITH_HIGH_SLOTS, now.id).write(file);
+    }
+  }
+
+  public static void setCompressed(Path file, boolean hasCompressedUnits) throws IOException {
+    Superblock now = read(file);
+    int wanted = hasCompressedUnits ? WITH_COMPRESSION : 0;
+    if (now.forCompression() != wanted) {
+      new Superblock(now.format - now.forCompression() + wanted, now.id).write(file);
     }
   }
 

@@ -21,4 +21,15 @@ public final class Zeros {
   public static ByteBuffer buffer(int length) {
     return ZEROS.duplicate().limit(Math.min(length, BYTES));
   }
+
+  /** Whether all its remaining bytes are zeros. The buffer is left as it was. */
+  public static boolean isAll(ByteBuffer bytes) {
+    for (int at = bytes.position(); at < bytes.limit(); at += BYTES) {
+      int length = Math.min(BYTES, bytes.limit() - at);
+      if (!bytes.slice(at, length).equals(buffer(length))) {
+        return false;
+      }
+    }
+    return true;
+  }
 }

@@ -190,6 +190,22 @@ public final class ExtentIndex implements AutoCloseable {
         });
   }
 
+  /** Reads the records of the compressed main extents in a range of slots. */
+  public Map<Long, FramesRecord> readFrames(VolumeId volume, long first, long end)
+      throws RocksDBException {
+    return database.read(
+        entries -> {
+          Map<Long, FramesRecord> found = new HashMap<>();
+          IndexKeys.each(
+              entries,
+              IndexKeys.frames(volume, first),
+              IndexKeys.frames(volume, end),
+              true,
+              (key, value) -> found.put(IndexKeys.slotOf(key), FramesRecord.decode(value)));
+          return found;
+        });
+  }
+
   /** Notes how long a file is; to be followed by {@link #sync}. */
   public void putFile(String name, long length) throws RocksDBException {
     put(IndexKeys.file(name), IndexKeys.value(length));

@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -37,6 +38,31 @@ public final class IndexBatch implements AutoCloseable {
     records.put(IndexKeys.extent(volume.id(), unit), IndexKeys.value(slot));
     set(volume.units(), unit, true);
     setOwned(volume, volume.unitBytes(), slot, true);
+  }
+
+  /** For a main extent that another has replaced in its unit's entry. */
+  public void releaseExtent(VolumeSummary volume, long slot) {
+    setOwned(volume, volume.unitBytes(), slot, false);
+  }
+
+  /** Notes that a main extent is compressed. */
+  public void putFrames(VolumeSummary volume, long slot, FramesRecord frames)
+      throws RocksDBException {
+    records.put(IndexKeys.frames(volume.id(), slot), frames.encode());
+    set(summary.compressed(volume.unitBytes()), slot, true);
+    totals.put(volume, totalsOf(volume).plus(frames.savings()));
+  }
+
+  /**
+   * @param frames of a main extent that goes; null if it is plain
+   */
+  public void deleteFrames(VolumeSummary volume, long slot, @Nullable FramesRecord frames)
+      throws RocksDBException {
+    if (frames != null) {
+      records.delete(IndexKeys.frames(volume.id(), slot));
+      set(summary.compressed(volume.unitBytes()), slot, false);
+      totals.put(volume, totalsOf(volume).minus(frames.savings()));
+    }
   }
 
   /** Slots that the layer no longer names must be {@linkplain #release released}. */
@@ -73,7 +99,7 @@ public final class IndexBatch implements AutoCloseable {
     layers.ownSlots().forEach(slot -> release(volume, slot));
     if (mainExtent != UnitMap.NONE) {
       records.delete(IndexKeys.extent(volume.id(), unit));
-      setOwned(volume, volume.unitBytes(), mainExtent, false);
+      releaseExtent(volume, mainExtent);
     }
     set(volume.units(), unit, false);
   }
@@ -92,6 +118,10 @@ public final class IndexBatch implements AutoCloseable {
     if (volume.totals().hasLayers()) {
       records.deleteRange(
           IndexKeys.layer(id, 0, LayerKey.BASE), IndexKeys.layer(id, -1L, LayerKey.BASE));
+    }
+    if (volume.totals().savings().isAny()) {
+      records.deleteRange(IndexKeys.frames(id, 0), IndexKeys.frames(id, -1L));
+      clear(summary.compressed(volume.unitBytes()), mainExtents);
     }
     volume.units().pageNumbers().forEach(number -> page(volume.units(), number).clear());
     clear(summary.slots(volume.unitBytes()), mainExtents);

@@ -19,27 +19,32 @@ import org.rocksdb.Slice;
  * 'v' volume (16)                                → slot size (4)   a volume of this store
  * 'e' volume (16) unit (8)                       → slot (8)        an extent
  * 'x' volume (16) unit (8) branch (8) number (8) → a layer: see {@link LayerCodec}
+ * 'z' volume (16) slot (8)                       → a compressed extent: see {@link FramesRecord}
  * 'g' volume (16)                                → generation (8)  the last that was synced
  * 'k' volume (16)                                → number (8)      the newest sealed point
  * 'f' file name                                  → length (8)      at the file's last sync
  * 's'                                            → number (8)      see {@link IndexDatabase}
  *
  * The {@link IndexSummary}:
- * 'a' volume (16)                                → bytes (8) generation (8) has layers (1)
+ * 'a' volume (16)                                → bytes (8) generation (8) has layers (1),
+ *                                                  and any {@link Savings} (16)
  * 'b' volume (16) page (8)                       → bitmap of the units that have records
  * 'c' slot size (4) page (8)                     → bitmap of the slots that have an owner
+ * 'd' slot size (4) page (8)                     → bitmap of the slots that are compressed
  * </pre>
  */
 public final class IndexKeys {
   static final byte VOLUME = 'v';
   static final byte EXTENT = 'e';
   static final byte LAYER = 'x';
+  static final byte FRAMES = 'z';
   static final byte GENERATION = 'g';
   static final byte SEAL = 'k';
   static final byte FILE = 'f';
   static final byte TOTALS = 'a';
   static final byte UNITS = 'b';
   static final byte SLOTS = 'c';
+  static final byte COMPRESSED = 'd';
 
   static final int LAYER_KEY_BYTES = 41;
 
@@ -74,8 +79,16 @@ public final class IndexKeys {
     return ByteBuffer.allocate(1 + bytes.length).put(FILE).put(bytes).array();
   }
 
-  static byte[] slots(int slotBytes) {
-    return ByteBuffer.allocate(1 + Integer.BYTES).put(SLOTS).putInt(slotBytes).array();
+  static byte[] frames(VolumeId volume, long slot) {
+    return begin(BRANCH_AT, FRAMES, volume).putLong(slot).array();
+  }
+
+  static long slotOf(ByteBuffer framesKey) {
+    return framesKey.getLong(UNIT_AT);
+  }
+
+  static byte[] slots(byte kind, int slotBytes) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(kind).putInt(slotBytes).array();
   }
 
   public static byte[] value(long number) {

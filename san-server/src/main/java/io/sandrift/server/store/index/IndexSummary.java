@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -19,6 +20,7 @@ import org.rocksdb.WriteBatch;
 public final class IndexSummary {
   private final Map<VolumeId, VolumeSummary> volumes = new ConcurrentHashMap<>();
   private final Map<Integer, StoredBitmap> slotsBySize = new ConcurrentHashMap<>();
+  private final Map<Integer, StoredBitmap> compressedBySize = new ConcurrentHashMap<>();
 
   /** The index's volumes, as if they were empty. */
   static IndexSummary ofVolumes(RocksDB entries) throws RocksDBException {
@@ -45,20 +47,27 @@ public final class IndexSummary {
                 .volume(IndexKeys.volumeOf(key))
                 .units()
                 .putPage(IndexKeys.pageOf(key), BitSet.valueOf(value)));
+    readBitmaps(entries, IndexKeys.SLOTS, summary::slots);
+    readBitmaps(entries, IndexKeys.COMPRESSED, summary::compressed);
+    return summary;
+  }
+
+  private static void readBitmaps(RocksDB entries, byte kind, IntFunction<StoredBitmap> bySlotSize)
+      throws RocksDBException {
     IndexKeys.each(
         entries,
-        IndexKeys.SLOTS,
+        kind,
         (key, value) ->
-            summary
-                .slots(IndexKeys.slotBytesOf(key))
+            bySlotSize
+                .apply(IndexKeys.slotBytesOf(key))
                 .putPage(IndexKeys.pageOf(key), BitSet.valueOf(value)));
-    return summary;
   }
 
   /** Replaces the stored summary by this one. */
   void writeTo(WriteBatch batch) throws RocksDBException {
-    batch.deleteRange(new byte[] {IndexKeys.TOTALS}, new byte[] {IndexKeys.SLOTS + 1});
+    batch.deleteRange(new byte[] {IndexKeys.TOTALS}, new byte[] {IndexKeys.COMPRESSED + 1});
     List<StoredBitmap> bitmaps = new ArrayList<>(slotsBySize.values());
+    bitmaps.addAll(compressedBySize.values());
     for (VolumeSummary volume : volumes()) {
       batch.put(IndexKeys.of(IndexKeys.TOTALS, volume.id()), volume.totals().encode());
       bitmaps.add(volume.units());
@@ -97,7 +106,14 @@ public final class IndexSummary {
 
   /** The slots of a size that have an owner. */
   public StoredBitmap slots(int slotBytes) {
-    return slotsBySize.computeIfAbsent(slotBytes, size -> new StoredBitmap(IndexKeys.slots(size)));
+    return slotsBySize.computeIfAbsent(
+        slotBytes, size -> new StoredBitmap(IndexKeys.slots(IndexKeys.SLOTS, size)));
+  }
+
+  /** Those of them that are compressed main extents. */
+  public StoredBitmap compressed(int slotBytes) {
+    return compressedBySize.computeIfAbsent(
+        slotBytes, size -> new StoredBitmap(IndexKeys.slots(IndexKeys.COMPRESSED, size)));
   }
 
   /** Whether this summary matches one built from the records. */
@@ -109,6 +125,9 @@ public final class IndexSummary {
 
   private boolean hasSlotsOf(IndexSummary other) {
     return other.slotsBySize.keySet().stream()
-        .allMatch(size -> slots(size).containsAll(other.slots(size)));
+        .allMatch(
+            size ->
+                slots(size).containsAll(other.slots(size))
+                    && compressed(size).containsAll(other.compressed(size)));
   }
 }

@@ -30,6 +30,12 @@ final class SummaryBuilder {
         IndexKeys.EXTENT,
         (key, value) ->
             count.addExtent(IndexKeys.volumeOf(key), IndexKeys.unitOf(key), value.getLong()));
+    IndexKeys.each(
+        entries,
+        IndexKeys.FRAMES,
+        (key, value) ->
+            count.addFrames(
+                IndexKeys.volumeOf(key), IndexKeys.slotOf(key), FramesRecord.decode(value)));
     for (VolumeSummary volume : count.summary.volumes()) {
       layers.apply(volume).inspect(entries, records -> count.addLayers(volume, records));
     }
@@ -44,6 +50,16 @@ final class SummaryBuilder {
     } catch (IllegalArgumentException e) {
       throw damaged("the extents", volume, unit, e);
     }
+  }
+
+  private void addFrames(VolumeId id, long slot, FramesRecord frames) {
+    VolumeSummary volume = summary.volume(id);
+    if (slot < 0 || !summary.slots(volume.unitBytes()).get(slot)) {
+      throw new IllegalArgumentException(
+          "the compressed slot " + slot + " of volume " + id + " has no owner");
+    }
+    summary.compressed(volume.unitBytes()).add(slot);
+    volume.setTotals(volume.totals().plus(frames.savings()));
   }
 
   private void addLayers(VolumeSummary volume, LayerIndex.Records records) {

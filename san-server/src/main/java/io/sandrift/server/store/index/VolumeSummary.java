@@ -16,28 +16,42 @@ public final class VolumeSummary {
    * @param bytes the size of all its slots
    * @param generation the newest that a layer record has named
    * @param hasLayers false if it surely has no layer record
+   * @param savings of its compressed units; stored only if there are any
    */
-  public record Totals(long bytes, long generation, boolean hasLayers) {
-    static final Totals NONE = new Totals(0, FlushGenerations.NONE, false);
+  public record Totals(long bytes, long generation, boolean hasLayers, Savings savings) {
+    static final Totals NONE = new Totals(0, FlushGenerations.NONE, false, Savings.NONE);
 
     static Totals decode(ByteBuffer value) {
-      return new Totals(value.getLong(), value.getLong(), value.get() != 0);
+      return new Totals(
+          value.getLong(),
+          value.getLong(),
+          value.get() != 0,
+          value.hasRemaining() ? new Savings(value.getLong(), value.getLong()) : Savings.NONE);
     }
 
     byte[] encode() {
-      return ByteBuffer.allocate(2 * Long.BYTES + 1)
-          .putLong(bytes)
-          .putLong(generation)
-          .put((byte) (hasLayers ? 1 : 0))
-          .array();
+      ByteBuffer value = ByteBuffer.allocate((savings.isAny() ? 4 : 2) * Long.BYTES + 1);
+      value.putLong(bytes).putLong(generation).put((byte) (hasLayers ? 1 : 0));
+      if (savings.isAny()) {
+        value.putLong(savings.plainBytes()).putLong(savings.storedBytes());
+      }
+      return value.array();
     }
 
     Totals plus(long moreBytes) {
-      return new Totals(bytes + moreBytes, generation, hasLayers);
+      return new Totals(bytes + moreBytes, generation, hasLayers, savings);
+    }
+
+    Totals plus(Savings more) {
+      return new Totals(bytes, generation, hasLayers, savings.plus(more));
+    }
+
+    Totals minus(Savings less) {
+      return new Totals(bytes, generation, hasLayers, savings.minus(less));
     }
 
     Totals with(Layer layer) {
-      return new Totals(bytes, Math.max(generation, layer.generation()), true);
+      return new Totals(bytes, Math.max(generation, layer.generation()), true, savings);
     }
   }
 
@@ -80,6 +94,7 @@ public final class VolumeSummary {
   /** Whether this summary covers everything found in the records. */
   boolean covers(VolumeSummary counted) {
     return totals.bytes == counted.totals.bytes
+        && totals.savings.equals(counted.totals.savings)
         && totals.generation >= counted.totals.generation
         && (totals.hasLayers || !counted.totals.hasLayers)
         && units.containsAll(counted.units);

@@ -449,6 +449,11 @@ public final class SlotPool implements Closeable {
     }
   }
 
+  /** See {@link ChecksummedFile#requireChecksums}. */
+  public void requireChecksums(long slot, int offset) throws IOException {
+    fileOf(slot).requireChecksums(position(slot) + offset);
+  }
+
   /** Does the sync that the first write to a region needs. */
   public void prepare(long slot) throws IOException {
     fileOf(slot).prepare(position(slot));

@@ -596,7 +596,8 @@ class AdminServerTest {
                   throw new AssertionError("there is no snapshot to clone");
                 },
                 quotas,
-                new VolumeCreation.Defaults(new DefaultCacheMode(CacheMode.WRITE_THROUGH), "auto")),
+                new VolumeCreation.Defaults(
+                    new DefaultCacheMode(CacheMode.WRITE_THROUGH), "auto", "off")),
             admission,
             lineages,
             new ChangeGuard(quotas, volume -> {}, (before, after) -> {}),

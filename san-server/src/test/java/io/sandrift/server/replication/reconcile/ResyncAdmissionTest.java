@@ -27,12 +27,18 @@ class ResyncAdmissionTest {
 
   @Test
   void overwritesNeedNoRoomAndTrimsGiveSome() {
-    assertThat(new Resync(0, 100, 80).growth(100)).isZero();
-    assertThat(new Resync(0, 40, 80).growth(100)).isEqualTo(-60);
+    assertThat(new Resync(0, 100, 80).growth(100, 1)).isZero();
+    assertThat(new Resync(0, 40, 80).growth(100, 1)).isEqualTo(-60);
   }
 
   @Test
   void aReplicaGrowsByNoMoreThanIsCopied() {
-    assertThat(new Resync(0, 100, 5).growth(20)).isEqualTo(5);
+    assertThat(new Resync(0, 100, 5).growth(20, 1)).isEqualTo(5);
+  }
+
+  @Test
+  void aCompressedCopyMayGrowByMoreThanIsCopiedButNotBeyondItsPrimary() {
+    assertThat(new Resync(0, 1000, 5).growth(500, 16)).isEqualTo(80);
+    assertThat(new Resync(0, 1000, 50).growth(500, 16)).isEqualTo(500);
   }
 }

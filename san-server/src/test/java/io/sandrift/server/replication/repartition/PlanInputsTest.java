@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
@@ -16,6 +17,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.MemoryLineage;
+import io.sandrift.server.block.Requests;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -30,6 +32,7 @@ import io.sandrift.volume.repartition.PartitionFacts;
 import io.sandrift.volume.repartition.ServerFacts;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,6 +101,26 @@ class PlanInputsTest {
     assertThat(standing.volumes().get(0).partitions())
         .extracting(PartitionFacts::owner, PartitionFacts::usedBytes)
         .containsExactly(tuple(A, 2L * UNIT), tuple(B, 3L * UNIT), tuple(SILENT, 0L));
+  }
+
+  @Test
+  void aPartitionIsAsLargeAsItsLargestCopy() {
+    PartitionMap replicated =
+        new PartitionMap(
+            VOLUME.id(), 0, Collections.nCopies(3, PartitionState.first(List.of(B, A))));
+    MemoryLineage secondary =
+        new MemoryLineage(A, VOLUME, replicated, () -> Optional.of(replicated));
+    for (long unit : List.of(1L, 4L)) {
+      secondary.extents().submit(Requests.write(unit, 0, Unpooled.copyInt(1), 0, 4, status -> {}));
+    }
+    atB.write(1, 1);
+
+    try (PlanInputs survey = survey(A, secondary, 1000, 600)) {
+      survey.start();
+      ClusterFacts standing = survey.take(List.of(LineageSpec.of(VOLUME)));
+
+      assertThat(standing.volumes().get(0).partitions().get(1).usedBytes()).isEqualTo(2L * UNIT);
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The space of the running servers, and the time until they are full.
  *
+ * @param savedBytes what compression saves; null if nothing
  * @param overcommitPercent the setting {@code store.overcommit}
  * @param missing the servers that gave no forecast
  * @param fullFirst the server that will be full first; null if none is filling
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 @AnswerOf("GET /v1/capacity")
 public record CapacityView(
     @JsonUnwrapped Bytes space,
+    @Nullable Long savedBytes,
     int overcommitPercent,
     List<Server> servers,
     List<MissingServer> missing,
@@ -44,12 +46,14 @@ public record CapacityView(
   /**
    * One server's space.
    *
+   * @param savedBytes what compression saves; null if nothing, or if it didn't answer
    * @param growth null in its first minutes, or if it didn't answer
    * @param classes null unless it has disks of several classes
    */
   public record Server(
       String id,
       @JsonUnwrapped Bytes space,
+      @Nullable Long savedBytes,
       @JsonUnwrapped @Nullable Growth growth,
       @Nullable List<OfClass> classes) {}
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A volume, with its properties, its usage and its redundancy.
  *
  * @param allocatedBytes what all copies take; 0 if that is counted with a relative
+ * @param compressed null if no copy has compressed data, or that is counted with a relative
  * @param target its iSCSI name
  * @param localShare the fraction of its I/O that is served without forwarding
  * @param deleted only in the trash
@@ -45,6 +46,7 @@ public record VolumeView(
     @JsonUnwrapped PropertiesView properties,
     Map<String, String> labels,
     long allocatedBytes,
+    @Nullable Compressed compressed,
     Instant created,
     String target,
     @JsonProperty("protected") boolean isProtected,
@@ -63,6 +65,14 @@ public record VolumeView(
     @JsonUnwrapped Features features,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Place> places,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {
+
+  /**
+   * The compressed data of all copies.
+   *
+   * @param plainBytes what they would take without compression
+   * @param storedBytes what they take; part of {@code allocatedBytes}
+   */
+  public record Compressed(long plainBytes, long storedBytes) {}
 
   /**
    * A volume's snapshots, and the volumes that it shares data with.

@@ -17,11 +17,13 @@ import io.sandrift.volume.api.volumes.VolumeDefaultsView;
 import io.sandrift.volume.api.volumes.VolumeList;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -148,6 +150,10 @@ final class VolumeCalls {
     return volume;
   }
 
+  private static boolean differs(JsonNode asked, @Nullable String present) {
+    return !asked.isMissingNode() && !asked.asText().equalsIgnoreCase(present);
+  }
+
   Csi.Empty modify(Csi.ModifyVolumeRequest request) {
     String path = ClusterApiClient.volume(request.getVolumeId());
     VolumeView volume = cluster.get(path, VolumeView.class);
@@ -161,12 +167,13 @@ final class VolumeCalls {
             before.minInSync(),
             changes.path("replicas").asInt(before.replicas()),
             changes.path("minInSync").asInt(before.minInSync()));
-    String diskClass = Objects.requireNonNullElse(before.diskClass(), "");
-    boolean changesDisks = !changes.path("diskClass").asText(diskClass).equalsIgnoreCase(diskClass);
+    boolean changesShared =
+        differs(changes.path("diskClass"), before.diskClass())
+            || differs(changes.path(CompressionMode.FIELD), before.compression());
     // A claim may change only its own volume, not the clones that share its replicas. Only the
     // server knows which volume is the oldest.
     if (relatives != null
-        && (changesDisks
+        && (changesShared
             || change.judge(() -> false, () -> true) != ReplicaChange.Verdict.ALLOWED)) {
       throw CsiException.invalid(
           "volume '"

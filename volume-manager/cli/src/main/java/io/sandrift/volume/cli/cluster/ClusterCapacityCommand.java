@@ -20,6 +20,7 @@ import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
     description = {
       "Show the space that is used, free and provisioned, how much hosts can still write, and how long until a disk is full.",
       "",
-      "PROVISIONED is what the thin volumes and their copies take once they are full; snapshots come on top. The forecast needs three minutes of history, and uses up to a week."
+      "PROVISIONED is what the thin volumes and their copies take once they are full; snapshots come on top. SAVED appears once data are compressed, and shrinks when hosts overwrite them. The forecast needs three minutes of history, and uses up to a week."
     },
     footer = {
       "  sandrift cluster capacity",
@@ -45,6 +46,8 @@ import picocli.CommandLine.Option;
       "  sandrift cluster capacity --without server-2:d1"
     })
 final class ClusterCapacityCommand implements Runnable {
+  private static final int SAVED_COLUMN = 3;
+
   @Option(
       names = "--add",
       paramLabel = "SIZE",
@@ -78,7 +81,7 @@ final class ClusterCapacityCommand implements Runnable {
     }
     Answer<CapacityView> answer =
         server.get("/v1/capacity?addBytes=" + more.bytes(), CapacityView.class);
-    shared.print(answer, capacity -> withClasses(table(capacity), server));
+    shared.print(answer, capacity -> table(capacity, classes(server)));
     printLines(CapacityViews.writable(answer.value()));
     Warnings.print(answer.value().warnings(), shared.format(), shared.out());
     MissingServersWarning.print(answer.value().missing(), shared.err());
@@ -91,61 +94,79 @@ final class ClusterCapacityCommand implements Runnable {
     }
   }
 
-  private static TextTable table(CapacityView capacity) {
-    TextTable table =
-        TextTable.headed("SERVER", "CAPACITY", "USED", "FREE", "PROVISIONED", "FULL IN");
+  private static TextTable table(CapacityView capacity, List<DisksView.ClassSpace> classes) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("SERVER", "CAPACITY", "USED", "SAVED", "FREE", "PROVISIONED", "FULL IN"));
     for (CapacityView.Server server : capacity.servers()) {
-      row(table, server.id(), server.space(), forecast(server.space(), server.growth()));
+      rows.add(
+          row(
+              server.id(),
+              server.space(),
+              server.savedBytes(),
+              forecast(server.space(), server.growth())));
       if (server.classes() != null) {
         for (CapacityView.OfClass its : server.classes()) {
-          row(
-              table,
-              server.id() + " (" + its.diskClass() + ")",
-              its.space(),
-              forecast(its.space(), its.growth()));
+          String name = server.id() + " (" + its.diskClass() + ")";
+          rows.add(row(name, its.space(), null, forecast(its.space(), its.growth())));
         }
       }
     }
     Long fullIn = capacity.growth() == null ? null : capacity.growth().fullInSeconds();
-    row(
-        table,
-        "(all)",
-        capacity.space(),
-        fullIn == null ? "-" : time(fullIn) + " (" + capacity.fullFirst() + ")");
+    rows.add(
+        row(
+            "(all)",
+            capacity.space(),
+            capacity.savedBytes(),
+            fullIn == null ? "-" : time(fullIn) + " (" + capacity.fullFirst() + ")"));
+    for (DisksView.ClassSpace sum : classes) {
+      String free = size(Math.max(0, sum.capacityBytes() - sum.usedBytes()));
+      rows.add(
+          List.of(
+              "(" + sum.diskClass() + ")",
+              size(sum.capacityBytes()),
+              size(sum.usedBytes()),
+              "-",
+              free,
+              "-",
+              "-"));
+    }
+    TextTable table = TextTable.headed(cells(rows.get(0), capacity));
+    rows.stream().skip(1).forEach(row -> table.row(cells(row, capacity)));
     return table;
   }
 
-  private static TextTable withClasses(TextTable table, AdminClient server) {
-    List<DisksView.ClassSpace> classes;
+  /** Leaves out the column SAVED while nothing is compressed. */
+  private static String[] cells(List<String> row, CapacityView capacity) {
+    List<String> cells = new ArrayList<>(row);
+    if (capacity.savedBytes() == null) {
+      cells.remove(SAVED_COLUMN);
+    }
+    return cells.toArray(String[]::new);
+  }
+
+  /** None unless the cluster has several. */
+  private static List<DisksView.ClassSpace> classes(AdminClient server) {
     try {
-      classes = server.get("/v1/disks", DisksView.class).value().classes();
+      List<DisksView.ClassSpace> classes =
+          server.get("/v1/disks", DisksView.class).value().classes();
+      return classes != null && classes.size() > 1 ? classes : List.of();
     } catch (CommandFailure olderServer) {
-      return table;
+      return List.of();
     }
-    if (classes != null && classes.size() > 1) {
-      for (DisksView.ClassSpace sum : classes) {
-        table.row(
-            "(" + sum.diskClass() + ")",
-            size(sum.capacityBytes()),
-            size(sum.usedBytes()),
-            size(Math.max(0, sum.capacityBytes() - sum.usedBytes())),
-            "-",
-            "-");
-      }
-    }
-    return table;
   }
 
-  private static void row(TextTable table, String name, CapacityView.Bytes space, String forecast) {
+  private static List<String> row(
+      String name, CapacityView.Bytes space, @Nullable Long savedBytes, String forecast) {
     String share =
         space.capacityBytes() > 0
             ? " (%.0f %%)"
                 .formatted(Math.ceil(100.0 * space.promisedBytes() / space.capacityBytes()))
             : "";
-    table.row(
+    return List.of(
         name,
         size(space.capacityBytes()),
         size(space.usedBytes()),
+        savedBytes == null ? "-" : size(savedBytes),
         size(space.freeBytes()),
         size(space.promisedBytes()) + share,
         forecast);

@@ -24,6 +24,7 @@ import picocli.CommandLine.Mixin;
       "  sandrift volume set db --multipath",
       "  sandrift volume set db --no-multipath",
       "  sandrift volume set db --cache-mode write-through",
+      "  sandrift volume set files --compression cold",
       "  sandrift volume set db --disk-class hdd",
       "  sandrift volume set db --service-class gold"
     })

@@ -101,6 +101,17 @@ final class VolumeViews {
     if (properties.replicas() > 1 && volume.family().countedAt() == null) {
       table.row("Used by all copies", size(volume.allocatedBytes()));
     }
+    VolumeView.Compressed compressed = volume.compressed();
+    if (compressed != null) {
+      String ending =
+          "off".equals(properties.compression())
+              ? "; they are decompressed where a disk is under 85 % full"
+              : "";
+      table.row(
+          "Compressed",
+          "%s are stored in %s, in all copies%s"
+              .formatted(size(compressed.plainBytes()), size(compressed.storedBytes()), ending));
+    }
     if (!volume.labels().isEmpty()) {
       table.row("Labels", LabelArguments.shown(volume.labels()));
     }

@@ -282,6 +282,34 @@ export const setCacheMode = {
   },
 };
 
+export const setCompression = {
+  id: "compression",
+  label: "Change compression",
+  role: "operator",
+  async open(name) {
+    const volume = await getVolume(name);
+    const hint = "Cold compresses the data that nobody has written for a week.";
+    const estimate = volume.compression === "off" && (await get(`/v1/volumes/${name}/compression-estimate`).catch(() => null));
+    return {
+      title: `Compression of ${name}`,
+      fields: [choiceField("compression", "Compression", asChoices(["off", "cold"]), { value: volume.compression, hint })],
+      plan: ({ compression }) => ({
+        numbers: [
+          ["Compression", volume.compression, compression],
+          ...(estimate && compression === "cold" ? [["All copies, once cold", size(estimate.usedBytes), `about ${size(estimate.compressedBytes)}`]] : []),
+        ],
+        notes: [volume.relatives && "The volumes that share its data change too."],
+        warnings: [compression === "cold" && "Reads of compressed data are slower, and overwriting them takes new space."],
+        command: ["volume", "set", name, { compression }],
+        async run() {
+          const { warnings } = await send("PATCH", `/v1/volumes/${name}`, { compression });
+          return { text: `${name} has the compression ${compression}.`, warnings };
+        },
+      }),
+    };
+  },
+};
+
 export const setLocality = {
   id: "locality",
   label: "Change locality",

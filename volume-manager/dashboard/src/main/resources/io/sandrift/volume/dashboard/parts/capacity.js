@@ -37,6 +37,7 @@ export function capacityFigures(space) {
   const promised = space.promisedBytes / space.capacityBytes;
   return [
     ["Used", size(space.usedBytes), `${size(space.freeBytes)} free`, usedGauge(space)],
+    ...(space.savedBytes ? [["Saved", size(space.savedBytes), "by compression, until hosts overwrite those data"]] : []),
     ...writableFigures(space),
     [
       "Provisioned",

@@ -2,7 +2,7 @@
 import { actionButton } from "../../actions/dialog.js";
 import { labelVolume } from "../../actions/life.js";
 import { describeLimits, limitVolume } from "../../actions/limits.js";
-import { setCacheMode, setClass, setDiskClass, setLocality } from "../../actions/volumes.js";
+import { setCacheMode, setClass, setCompression, setDiskClass, setLocality } from "../../actions/volumes.js";
 import { usedBytesOf } from "../../data/cluster.js";
 import { recentAnswers } from "../../data/recent.js";
 import { age, backupState, readBackups } from "../../parts/backups.js";
@@ -99,10 +99,10 @@ function lastBackups({ name }) {
 }
 
 function propertiesPanel(volume) {
-  const { origin, relatives, mirror } = volume;
+  const { origin, relatives, mirror, compressed } = volume;
   return panel(
     "Properties",
-    [labelVolume, setClass, setCacheMode, setDiskClass, setLocality].map((action) => actionButton(action, volume.name)),
+    [labelVolume, setClass, setCacheMode, setDiskClass, setLocality, setCompression].map((action) => actionButton(action, volume.name)),
     facts({
       Size: `${size(volume.sizeBytes)}, in blocks of ${size(volume.blockBytes)}`,
       Copies: volume.redundancy?.summary ?? volume.replicas,
@@ -125,6 +125,8 @@ function propertiesPanel(volume) {
       "Disk class": volume.diskClass,
       ...placeFacts(volume),
       Locality: volume.locality,
+      Compression: volume.compression,
+      Compressed: compressed && `${size(compressed.plainBytes)} are stored in ${size(compressed.storedBytes)}, in all copies`,
       "Served without forwarding": volume.sessions > 0 && volume.localShare != null && percent(volume.localShare),
       Created: moment(volume.created),
     }),

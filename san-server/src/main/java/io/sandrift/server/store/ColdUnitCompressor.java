@@ -1,0 +1,214 @@
+package io.sandrift.server.store;
+
+import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.index.Savings;
+import io.sandrift.server.store.index.UnitMap;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that compresses a store's cold stripe units, and decompresses those of lineages whose
+ * compression was switched off. It passes over each lineage once in a period, also over closed
+ * ones.
+ *
+ * <p>A period is an hour at most on a disk that is filling up, where space matters more than speed.
+ * Such a disk decompresses nothing in the background.
+ */
+final class ColdUnitCompressor {
+  private static final Logger LOG = LoggerFactory.getLogger(ColdUnitCompressor.class);
+
+  /** So many units share a sync. Hosts' flushes wait for it. */
+  static final int BATCH_UNITS = 8;
+
+  private static final Duration SCARCE_PERIOD = Duration.ofHours(1);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(10);
+
+  /** While hosts use the disk, a pause takes so many times as long as the batch before it. */
+  private static final int PAUSE_FACTOR = 19;
+
+  private static final int SCARCE_PAUSE_FACTOR = 2;
+
+  /**
+   * The reason for a pass. Another is due when that changes.
+   *
+   * @param left what is compressed here, if the policy is to decompress
+   */
+  private record Cause(StoreCompression.Policy policy, long period, Savings left) {}
+
+  private final ExtentStore store;
+  private final StoreCompression compression;
+  private final Duration coldAfter;
+  private final Function<VolumeId, StoreCompression.Policy> policies;
+  private final BackgroundThrottle throttle;
+  private final Worker thread = new Worker("store-compress");
+  private final CountDownLatch closing = new CountDownLatch(1);
+
+  // Owned by the thread.
+  private final Map<VolumeId, Cause> passes = new HashMap<>();
+  private long period;
+  private long periodBeganNanos = System.nanoTime();
+  private long seenDamage;
+
+  ColdUnitCompressor(
+      ExtentStore store, Duration coldAfter, Function<VolumeId, StoreCompression.Policy> policies) {
+    this.store = store;
+    this.compression = store.compression();
+    this.coldAfter = coldAfter;
+    this.policies = policies;
+    this.throttle = new BackgroundThrottle(store.meter());
+  }
+
+  void start() {
+    thread.every(min(MAX_POLL_INTERVAL, coldAfter.dividedBy(4)), this::poll);
+  }
+
+  private static Duration min(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+
+  private void poll() {
+    if (hasLasted(coldAfter) || (hasLasted(SCARCE_PERIOD) && compression.isSpaceScarce())) {
+      compression.beginPeriod();
+      period++;
+      periodBeganNanos = System.nanoTime();
+    }
+    if (!isWorking()) {
+      return;
+    }
+    compression.compressArrivals();
+    rewriteDamaged();
+    passes.keySet().retainAll(store.volumes());
+    for (LineageStore lineage : store.allVolumes()) {
+      Cause cause = causeOf(lineage);
+      if (!cause.equals(passes.get(lineage.id())) && isWorking() && pass(lineage, cause)) {
+        passes.put(lineage.id(), cause);
+      }
+    }
+  }
+
+  private boolean hasLasted(Duration time) {
+    return System.nanoTime() - periodBeganNanos >= time.toNanos();
+  }
+
+  private boolean isWorking() {
+    return closing.getCount() > 0 && !store.health().hasFailed();
+  }
+
+  private Cause causeOf(LineageStore lineage) {
+    StoreCompression.Policy policy = policies.apply(lineage.id());
+    Savings here = compression.savings(lineage.id());
+    return new Cause(
+        policy, period, policy == StoreCompression.Policy.DECOMPRESS ? here : Savings.NONE);
+  }
+
+  /** Returns false if it is to be repeated at the next poll. */
+  private boolean pass(LineageStore lineage, Cause cause) {
+    VolumeSlots slots = lineage.records().slots();
+    UnitRewriter rewriter = lineage.rewriter();
+    if (cause.policy == StoreCompression.Policy.COMPRESS && period > 0 && rewriter.canCompress()) {
+      LongPredicate isDue =
+          slot -> slots.ages().isWorthTrying(slot) && !slots.compressed().contains(slot);
+      inBatches(lineage, cause, isDue, rewriter::compress);
+    } else if (cause.left.isAny()) {
+      inBatches(lineage, cause, slots.compressed()::contains, units -> decompress(rewriter, units));
+      return !compression.isSpaceScarce();
+    }
+    return true;
+  }
+
+  private boolean decompress(UnitRewriter rewriter, List<Long> units) {
+    return units.stream()
+        .allMatch(
+            unit -> !compression.isSpaceScarce() && rewriter.decompress(unit) != IoStatus.NO_SPACE);
+  }
+
+  /**
+   * @param isDue tests a main extent
+   * @param work returns false to end the pass
+   */
+  private void inBatches(
+      LineageStore lineage, Cause cause, LongPredicate isDue, Predicate<List<Long>> work) {
+    UnitRecords records = lineage.records();
+    for (long from = 0; isWorking() && policies.apply(lineage.id()) == cause.policy; ) {
+      long first = from;
+      List<Long> batch = records.scan(() -> find(records, first, isDue));
+      long began = System.nanoTime();
+      if (batch.isEmpty() || !work.test(batch)) {
+        return;
+      }
+      pauseAfter(began);
+      compression.compressArrivals();
+      from = batch.get(batch.size() - 1) + 1;
+    }
+  }
+
+  private List<Long> find(UnitRecords records, long first, LongPredicate isDue) {
+    List<Long> units = new ArrayList<>();
+    for (long unit = records.nextAllocated(first);
+        unit >= 0 && units.size() < BATCH_UNITS && closing.getCount() > 0;
+        unit = records.nextAllocated(unit + 1)) {
+      long mainExtent = records.mainExtent(unit);
+      if (mainExtent != UnitMap.NONE && isDue.test(mainExtent)) {
+        units.add(unit);
+      }
+    }
+    return units;
+  }
+
+  private void pauseAfter(long began) {
+    long now = System.nanoTime();
+    if (throttle.isDiskBusy(now)) {
+      int factor = compression.isSpaceScarce() ? SCARCE_PAUSE_FACTOR : PAUSE_FACTOR;
+      try {
+        long nanos = Math.min(MAX_POLL_INTERVAL.toNanos(), factor * (now - began));
+        boolean unused = closing.await(nanos, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        FaultHandler.report("The thread that compresses a disk", e);
+      }
+    }
+  }
+
+  /**
+   * Rewrites the units whose damage has cost no data, as in a header or behind the last frame. No
+   * repair from another copy would ever reach those blocks.
+   */
+  private void rewriteDamaged() {
+    StoreDamage damage = store.damage();
+    long changes = damage.changes() + period;
+    if (changes == seenDamage || damage.blocks() == 0) {
+      return;
+    }
+    seenDamage = changes;
+    try {
+      for (LineageStore lineage : store.allVolumes()) {
+        if (compression.savings(lineage.id()).isAny()) {
+          damage.units(lineage.id()).stream()
+              .takeWhile(unit -> isWorking())
+              .forEach(lineage.rewriter()::renew);
+        }
+      }
+    } catch (StoreException e) {
+      LOG.warn("Damaged compressed data can't be rewritten now", e);
+    }
+  }
+
+  boolean close(Duration timeout) {
+    closing.countDown();
+    thread.close();
+    return thread.awaitEnd(timeout);
+  }
+}

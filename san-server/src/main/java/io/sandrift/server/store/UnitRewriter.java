@@ -1,0 +1,366 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.checksum.ReadSource;
+import io.sandrift.server.store.compression.Scratch;
+import io.sandrift.server.store.compression.UnitFrames;
+import io.sandrift.server.store.index.FramesRecord;
+import io.sandrift.server.store.index.Savings;
+import io.sandrift.server.store.index.UnitMap;
+import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.Patch;
+import io.sandrift.volume.catalog.CompressionMode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compresses and decompresses the main extents of one lineage, by moving them to new slots. Safe
+ * for all threads. Its methods block, and their callers hold no stripe unit's lock.
+ *
+ * <pre>
+ *   read the old slot ─▶ write a new one ─▶ sync ─▶ read it back ─▶ switch the index entry ─▶ free the old slot
+ * </pre>
+ *
+ * <p>The entry is switched only if the old slot hasn't changed. Its data and checksums are durable
+ * by then, so after any crash the index names a complete slot. The switch is durable after the
+ * lineage's next flush, like any new extent, and the {@link SlotReclaimer} syncs the index before
+ * it clears the old slot. Layers don't change, so no view, backup or mirror notices a rewrite.
+ *
+ * <p>See docs/decisions/0026-cold-units-are-compressed.md.
+ */
+final class UnitRewriter {
+  /** How often a loan's repayment is tried, while other changes of its unit get in the way. */
+  private static final int MAX_REPAYMENTS = 8;
+
+  /** One stripe unit on its way to a new slot. */
+  private final class Rewrite {
+    final long unit;
+    long from = UnitMap.NONE;
+    long to = UnitMap.NONE;
+    CompressedSlots.@Nullable Claim claim;
+    @Nullable FramesRecord frames;
+
+    /** How many bytes of the new slot were written, and their CRC. */
+    int length;
+
+    long crc;
+
+    Rewrite(long unit) {
+      this.unit = unit;
+    }
+
+    /** Under the unit's lock. Returns whether it is this rewrite's turn. */
+    boolean begin(boolean isOfCompressed) {
+      from = records.mainExtent(unit);
+      if (from != UnitMap.NONE && compressed.contains(from) == isOfCompressed) {
+        claim = compressed.claim(from);
+      }
+      return claim != null;
+    }
+
+    void expect(ByteBuffer written) {
+      length = written.remaining();
+      crc = crcOf(written);
+    }
+
+    /** No host has written these bytes, so a drive that drops them must not cost any data. */
+    private void readBack() throws IOException {
+      try (Scratch found = new Scratch(length)) {
+        slots.rescue(to, Patch.MAIN, 0, found.bytes(), ReadSource.DISK);
+        if (crcOf(found.bytes()) != crc) {
+          throw new IoStatusException(IoStatus.MEDIUM_ERROR);
+        }
+      }
+    }
+
+    /** Once the new slot is durable. */
+    IoStatus switchSlots() {
+      IoStatus read = io.unlocked(unit, "rewritten", this::readBack);
+      return read != IoStatus.OK
+          ? read
+          : io.exclusive(
+              unit,
+              "rewritten",
+              () -> {
+                if (!Objects.requireNonNull(claim).isOutdated()) {
+                  records.replaceMainExtent(unit, to, frames);
+                  to = UnitMap.NONE;
+                }
+              });
+    }
+
+    /** Whether a change has kept it from switching. */
+    boolean wasOvertaken() {
+      return to != UnitMap.NONE && Objects.requireNonNull(claim).isOutdated();
+    }
+
+    void end() {
+      if (to != UnitMap.NONE) {
+        slots.freeMainExtent(to);
+      }
+      if (claim != null) {
+        compressed.release(from);
+      }
+    }
+  }
+
+  private final ExtentStore store;
+  private final UnitRecords records;
+  private final VolumeSlots slots;
+  private final CompressedSlots compressed;
+  private final UnitIo io;
+  private final LineageLog log;
+
+  UnitRewriter(ExtentStore store, UnitRecords records, UnitIo io, LineageLog log) {
+    this.store = store;
+    this.records = records;
+    this.slots = records.slots();
+    this.compressed = slots.compressed();
+    this.io = io;
+    this.log = log;
+  }
+
+  // ---- Changes of units that may be compressed. Each must be safe to repeat.
+
+  /** Makes a change that takes space, such as a host's write. The unit stays plain. */
+  IoStatus decompressingFor(long unit, Supplier<IoStatus> change) {
+    return attempt(change, () -> decompress(unit, SpaceClaim.FREE_SPACE, true));
+  }
+
+  /** Makes a change that must also work on a full disk, such as a trim, and keeps the savings. */
+  IoStatus recompressingAfter(long unit, Supplier<IoStatus> change) {
+    Set<Long> decompressed = new HashSet<>();
+    IoStatus status = borrowingFor(unit, change, decompressed);
+    repay(decompressed);
+    return status;
+  }
+
+  /**
+   * The same, for a caller that has the unit compressed again itself.
+   *
+   * @param decompressed takes in the unit if that was needed
+   */
+  IoStatus borrowingFor(long unit, Supplier<IoStatus> change, Set<Long> decompressed) {
+    return attempt(
+        change,
+        () -> {
+          decompressed.add(unit);
+          return decompress(unit, SpaceClaim.LOAN, true);
+        });
+  }
+
+  /** Pays back what merges have borrowed, if the disk needs it. Their units aren't cold. */
+  void compressIfSpaceIsScarce(Set<Long> units) {
+    if (!units.isEmpty() && store.compression().isSpaceScarce()) {
+      repay(units);
+    }
+  }
+
+  private void repay(Set<Long> units) {
+    Collection<Long> left = units;
+    for (int i = 0; i < MAX_REPAYMENTS && !left.isEmpty(); i++) {
+      List<Rewrite> rewrites = left.stream().map(Rewrite::new).toList();
+      compressAll(rewrites);
+      left = rewrites.stream().filter(Rewrite::wasOvertaken).map(each -> each.unit).toList();
+    }
+  }
+
+  private static IoStatus attempt(Supplier<IoStatus> change, Supplier<IoStatus> decompress) {
+    while (true) {
+      try {
+        return change.get();
+      } catch (CompressedSlotException e) {
+        IoStatus status = decompress.get();
+        if (status != IoStatus.OK) {
+          return status;
+        }
+      }
+    }
+  }
+
+  // ---- Decompressing.
+
+  /**
+   * For background work. It leaves a unit with a lost frame alone, since the disk may yet give that
+   * frame.
+   */
+  IoStatus decompress(long unit) {
+    return decompress(unit, SpaceClaim.FREE_SPACE, false);
+  }
+
+  /** Moves a compressed unit to a new slot, unless it has a lost frame. */
+  void renew(long unit) {
+    if (compressed.contains(records.mainExtent(unit))
+        && decompress(unit, SpaceClaim.LOAN, false) == IoStatus.OK) {
+      compress(List.of(unit));
+    }
+  }
+
+  /**
+   * @param acceptsLoss whether the blocks of a lost frame become damaged blocks of the new slot
+   */
+  private IoStatus decompress(long unit, SpaceClaim space, boolean acceptsLoss) {
+    Rewrite rewrite = new Rewrite(unit);
+    try {
+      IoStatus status = writePlain(rewrite, space, acceptsLoss);
+      if (status == IoStatus.OK && rewrite.claim == null) {
+        compressed.awaitRelease(rewrite.from);
+        return IoStatus.OK;
+      }
+      status = status == IoStatus.OK ? sync(store.waits().writeBehindSync) : status;
+      return status == IoStatus.OK ? rewrite.switchSlots() : status;
+    } finally {
+      rewrite.end();
+    }
+  }
+
+  private IoStatus writePlain(Rewrite rewrite, SpaceClaim space, boolean acceptsLoss) {
+    try (Scratch plain = new Scratch(records.unitBytes())) {
+      long[] flaws = new long[records.unitBytes() / BlockMasks.BYTES];
+      IoStatus read =
+          io.shared(
+              rewrite.unit,
+              () -> {
+                long[] lost =
+                    rewrite.begin(true)
+                        ? slots.rescue(rewrite.from, Patch.MAIN, 0, plain.bytes(), ReadSource.CACHE)
+                        : null;
+                if (lost != null && !acceptsLoss) {
+                  throw new IoStatusException(IoStatus.MEDIUM_ERROR);
+                } else if (lost != null) {
+                  System.arraycopy(lost, 0, flaws, 0, flaws.length);
+                }
+              });
+      if (read != IoStatus.OK || rewrite.claim == null) {
+        return read;
+      }
+      return io.unlocked(
+          rewrite.unit,
+          "decompressed",
+          () -> {
+            rewrite.to = slots.takeMainExtent(space);
+            rewrite.expect(plain.bytes());
+            for (int grain = 0; grain < records.grains(); grain++) {
+              writeGrain(rewrite.to, grain, plain.bytes(), flaws);
+            }
+          });
+    }
+  }
+
+  /** Blocks of zeros stay holes. */
+  private void writeGrain(long to, int grain, ByteBuffer unit, long[] flaws) throws IOException {
+    int start = grain * BlockMasks.GRAIN_BYTES;
+    int lost = 0;
+    for (int at = start; at < start + BlockMasks.GRAIN_BYTES; at += BlockMasks.BYTES) {
+      lost |= BlockChecksum.isDamaged(flaws[at / BlockMasks.BYTES]) ? BlockMasks.at(at) : 0;
+    }
+    int blocks = lost | UnitFrames.blocksWithData(unit.slice(start, BlockMasks.GRAIN_BYTES));
+    for (BlockMasks.Run run : BlockMasks.runs(grain, blocks)) {
+      int first = run.offset() / BlockMasks.BYTES;
+      long[] damaged =
+          lost == 0
+              ? null
+              : Arrays.copyOfRange(flaws, first, first + run.length() / BlockMasks.BYTES);
+      slots.fill(to, run.offset(), unit.slice(run.offset(), run.length()), damaged);
+    }
+  }
+
+  // ---- Compressing.
+
+  /** Whether this lineage's units can be compressed on this disk. */
+  boolean canCompress() {
+    return records.unitBytes() <= CompressionMode.MAX_STRIPE_UNIT_BYTES
+        && slots.mainExtents().hasHoles();
+  }
+
+  /**
+   * Compresses a few units with one sync. It skips those that gain too little, have flawed blocks,
+   * or change meanwhile.
+   *
+   * @return false if the disk has failed or is too full
+   */
+  boolean compress(Collection<Long> units) {
+    return !canCompress() || compressAll(units.stream().map(Rewrite::new).toList());
+  }
+
+  private boolean compressAll(List<Rewrite> rewrites) {
+    try {
+      boolean isDone = rewrites.stream().allMatch(each -> writeFrames(each) == IoStatus.OK);
+      List<Rewrite> written = rewrites.stream().filter(each -> each.frames != null).toList();
+      if (!written.isEmpty() && sync(DiskWaits.Wait.UNCOUNTED) != IoStatus.OK) {
+        return false;
+      }
+      for (Rewrite each : written) {
+        isDone &= each.switchSlots() == IoStatus.OK;
+      }
+      return isDone;
+    } finally {
+      rewrites.forEach(Rewrite::end);
+    }
+  }
+
+  private IoStatus writeFrames(Rewrite rewrite) {
+    try (Scratch plain = new Scratch(records.unitBytes())) {
+      AtomicBoolean isSound = new AtomicBoolean();
+      IoStatus read =
+          io.shared(
+              rewrite.unit,
+              () ->
+                  isSound.set(
+                      rewrite.begin(false)
+                          && slots.rescue(
+                                  rewrite.from, Patch.MAIN, 0, plain.bytes(), ReadSource.DISK)
+                              == null));
+      return isSound.get()
+          ? io.unlocked(rewrite.unit, "compressed", () -> encode(rewrite, plain.bytes()))
+          : read;
+    }
+  }
+
+  private void encode(Rewrite rewrite, ByteBuffer plain) throws IOException {
+    try (Scratch stored = new Scratch(UnitFrames.maxEncodedBytes(plain.capacity()))) {
+      UnitFrames.Encoded encoded = UnitFrames.encode(plain, stored.bytes());
+      if (!encoded.isWorthwhile(slots.mainExtents().writtenBytes(rewrite.from))) {
+        slots.ages().noteIncompressible(rewrite.from);
+        return;
+      }
+      if (!UnitFrames.decodesTo(plain, stored.bytes(), encoded.frames())) {
+        throw new IllegalStateException("unit " + rewrite.unit + " doesn't decode to its data");
+      }
+      int storedBytes = encoded.frames().storedBytes();
+      store.layers().setCompressedFormat();
+      rewrite.to = slots.takeMainExtent(SpaceClaim.REPAYMENT);
+      slots.fill(rewrite.to, 0, stored.bytes().limit(storedBytes), null);
+      rewrite.expect(stored.bytes().limit(storedBytes));
+      Savings savings = new Savings(Math.max(storedBytes, encoded.plainBytes()), storedBytes);
+      rewrite.frames = new FramesRecord(encoded.frames().codes(), savings);
+    }
+  }
+
+  /** Not CRC32C, which is blind to blocks that end with their own. */
+  private static long crcOf(ByteBuffer bytes) {
+    CRC32 crc = new CRC32();
+    crc.update(bytes);
+    return crc.getValue();
+  }
+
+  /** Shares its syncs with all other flushes of the disk. */
+  private IoStatus sync(DiskWaits.Wait waits) {
+    CompletableFuture<IoStatus> synced = new CompletableFuture<>();
+    slots.dirty().markMap(); // so that the whole file is synced, and its new length noted
+    log.sync(waits.until(synced::complete));
+    return synced.join();
+  }
+}
