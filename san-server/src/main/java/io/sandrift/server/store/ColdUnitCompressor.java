@@ -1,6 +1,5 @@
 package io.sandrift.server.store;
 
-import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.StoreException;
@@ -12,8 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -41,6 +39,7 @@ final class ColdUnitCompressor {
   private static final int PAUSE_FACTOR = 19;
 
   private static final int SCARCE_PAUSE_FACTOR = 2;
+  private static final long PAUSE_STEP_NANOS = Duration.ofMillis(200).toNanos();
 
   /**
    * The reason for a pass. Another is due when that changes.
@@ -55,7 +54,6 @@ final class ColdUnitCompressor {
   private final Function<VolumeId, StoreCompression.Policy> policies;
   private final BackgroundThrottle throttle;
   private final Worker thread = new Worker("store-compress");
-  private final CountDownLatch closing = new CountDownLatch(1);
 
   // Owned by the thread.
   private final Map<VolumeId, Cause> passes = new HashMap<>();
@@ -105,7 +103,7 @@ final class ColdUnitCompressor {
   }
 
   private boolean isWorking() {
-    return closing.getCount() > 0 && !store.health().hasFailed();
+    return !thread.isClosed() && !store.health().hasFailed();
   }
 
   private Cause causeOf(LineageStore lineage) {
@@ -159,7 +157,7 @@ final class ColdUnitCompressor {
   private List<Long> find(UnitRecords records, long first, LongPredicate isDue) {
     List<Long> units = new ArrayList<>();
     for (long unit = records.nextAllocated(first);
-        unit >= 0 && units.size() < BATCH_UNITS && closing.getCount() > 0;
+        unit >= 0 && units.size() < BATCH_UNITS && !thread.isClosed();
         unit = records.nextAllocated(unit + 1)) {
       long mainExtent = records.mainExtent(unit);
       if (mainExtent != UnitMap.NONE && isDue.test(mainExtent)) {
@@ -169,16 +167,15 @@ final class ColdUnitCompressor {
     return units;
   }
 
+  /** The pause ends early once the disk is idle. */
   private void pauseAfter(long began) {
     long now = System.nanoTime();
-    if (throttle.isDiskBusy(now)) {
-      int factor = compression.isSpaceScarce() ? SCARCE_PAUSE_FACTOR : PAUSE_FACTOR;
-      try {
-        long nanos = Math.min(MAX_POLL_INTERVAL.toNanos(), factor * (now - began));
-        boolean unused = closing.await(nanos, TimeUnit.NANOSECONDS);
-      } catch (InterruptedException e) {
-        FaultHandler.report("The thread that compresses a disk", e);
-      }
+    long end =
+        now + (now - began) * (compression.isSpaceScarce() ? SCARCE_PAUSE_FACTOR : PAUSE_FACTOR);
+    for (;
+        end - now > 0 && throttle.isDiskBusy(now) && !thread.isClosed();
+        now = System.nanoTime()) {
+      LockSupport.parkNanos(Math.min(PAUSE_STEP_NANOS, end - now));
     }
   }
 
@@ -207,7 +204,6 @@ final class ColdUnitCompressor {
   }
 
   boolean close(Duration timeout) {
-    closing.countDown();
     thread.close();
     return thread.awaitEnd(timeout);
   }
