@@ -460,10 +460,10 @@ class ExtentStoreTest {
     open().close();
     Path superblock = directory.resolve("store.json");
     Files.writeString(
-        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":19"));
+        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":37"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 19");
+        .hasMessageContaining("format 37");
   }
 
   @Test

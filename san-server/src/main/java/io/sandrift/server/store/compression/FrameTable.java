@@ -20,7 +20,7 @@ public record FrameTable(long codes) {
   private static final int RAW = 15;
 
   FrameTable with(int grain, int blocks) {
-    return new FrameTable(codes | (long) Math.min(blocks, RAW) << CODE_BITS * grain);
+    return new FrameTable(codes | ((long) Math.min(blocks, RAW) << (CODE_BITS * grain)));
   }
 
   public boolean isZeros(int grain) {
@@ -28,7 +28,7 @@ public record FrameTable(long codes) {
   }
 
   int bytesOf(int grain) {
-    int code = (int) (codes >>> CODE_BITS * grain) & RAW;
+    int code = (int) (codes >>> (CODE_BITS * grain)) & RAW;
     return (code == RAW ? RAW_BLOCKS : code) * BlockMasks.BYTES;
   }
 

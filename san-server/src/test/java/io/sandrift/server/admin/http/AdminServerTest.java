@@ -460,6 +460,8 @@ class AdminServerTest {
     described.fieldNames().forEachRemaining(names::add);
     // Said only of incomplete figures, of deleted volumes, and of clones and their relatives.
     names.removeAll(List.of("missing", "deleted", "from", "origin", "relatives", "countedAt"));
+    // Said only of a volume that has compressed data.
+    names.remove("compressed");
     // Added by features that only a whole server has.
     names.removeAll(
         List.of("limits", "use", "warnings", "import", "copy", "places", "damaged", "mirror"));
