@@ -108,7 +108,7 @@ public record DiskCompression(
     double percent = 100.0 * freeBytes / Math.max(1, savedBytes);
     return savedBytes > 0 && percent < maxPercent
         ? Optional.of(
-            "%s saves %s by compression, and has %s free: it is full once hosts write all over %.0f %% of its compressed data; add a disk, or free space"
+            "%s saves %s by compression, and has %s free: it is full once hosts have changed %.0f %% of its compressed stripe units; add a disk, or free space"
                 .formatted(
                     where, new ByteSize(savedBytes), new ByteSize(freeBytes), Math.ceil(percent)))
         : Optional.empty();
