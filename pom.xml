@@ -4,7 +4,7 @@
 
   <groupId>io.sandrift</groupId>
   <artifactId>sandrift</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Sandrift</name>
   <description>A storage area network made of ordinary servers</description>
@@ -34,7 +34,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The date of the release, so that two builds of one commit are the same bytes. -->
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-06T00:00:00Z</project.build.outputTimestamp>
 
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -51,7 +51,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.1</jackson.version>
-    <nimbus-oidc.version>11.39</nimbus-oidc.version>
+    <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <javalin.version>7.3.0</javalin.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <jakarta-mail.version>2.1.5</jakarta-mail.version>

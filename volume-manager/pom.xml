@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.sandrift</groupId>
     <artifactId>sandrift</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>volume-manager</artifactId>
   <name>Sandrift: volume-manager</name>

@@ -9,7 +9,7 @@ x-zookeeper: &zookeeper
   security_opt: ["no-new-privileges:true"]
 
 x-server: &server
-  image: sandrift:0.7.0
+  image: sandrift:0.8.0
   restart: unless-stopped
   user: "10001:10001"
   read_only: true

@@ -172,7 +172,7 @@ spec:
               mountPath: /run/sandrift
       containers:
         - name: server
-          image: sandrift:0.7.0
+          image: sandrift:0.8.0
           args: ["server"]
           env:
             - name: POD_NAME

@@ -2,7 +2,7 @@
 all:
   vars:
     # On the machine that runs Ansible.
-    sandrift_package: ../../target/release/sandrift_0.7.0_all.deb
+    sandrift_package: ../../target/release/sandrift_0.8.0_all.deb
 
 sandrift_servers:
   vars:

@@ -12,7 +12,7 @@ failover: true
 capacity: true
 
 # The release's image, in a registry that the nodes can pull from.
-image: sandrift:0.7.0
+image: sandrift:0.8.0
 # For a registry that needs a login, such as [{name: my-registry}].
 imagePullSecrets: []
 nodeSelector: {kubernetes.io/os: linux}

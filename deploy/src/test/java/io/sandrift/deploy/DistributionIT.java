@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class DistributionIT {
 
-  private static final String VERSION = System.getProperty("sandrift.version", "0.7.0");
+  private static final String VERSION = System.getProperty("sandrift.version", "0.8.0");
   private static final Path TARGET = Path.of("target");
   private static final Path TAR = TARGET.resolve("sandrift-" + VERSION + ".tar.gz");
   private static final String NOBODY = "65534";
