@@ -50,7 +50,7 @@ class LargeLineagesTest extends WithLineages {
   }
 
   @Test
-  @AtLimit("related volumes whose replicas or disk class change")
+  @AtLimit("related volumes whose replicas, disk class or compression change")
   void theReplicasOf350ClonesChangeTogetherAndThoseOf400AreRefused() {
     take("db:monday");
     addClones(0, 350);
