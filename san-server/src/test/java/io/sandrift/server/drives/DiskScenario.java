@@ -161,13 +161,16 @@ final class DiskScenario implements Scenario {
    * Makes sure that the process is running. Returns false if the store says that it lacks
    * acknowledged writes.
    *
-   * @param endsFailedRun whether a store is restarted after a failed sync
+   * @param endsFailedRun whether a store is restarted after a failed sync. That is done only once,
+   *     since the compressor of each new run may meet the same bad sector.
    */
   private boolean start(boolean endsFailedRun) throws IOException {
+    boolean mayEndFailedRun = endsFailedRun;
     while (run == null
         || run.volume == null
         || run.hasEnded
-        || (endsFailedRun && !run.store.isHealthy())) {
+        || (mayEndFailedRun && !run.store.isHealthy())) {
+      mayEndFailedRun = false;
       close();
       synchronized (this) {
         Files.createDirectories(directory.resolve(String.valueOf(++runs)));
