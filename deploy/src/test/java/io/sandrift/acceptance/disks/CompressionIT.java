@@ -123,7 +123,7 @@ class CompressionIT {
       }
       await().atMost(SOON).until(() -> compressedUnits() == UNITS);
 
-      cluster.awaitOutput("cluster alerts", "SavingsAtRisk.*it is full once hosts write", SOON);
+      cluster.awaitOutput("cluster alerts", "SavingsAtRisk.*it is full once hosts have", SOON);
       assertThat(Sandrift.runHere(cluster.liveAdmin(), 4, "volume set files --compression off"))
           .contains("stays compressed");
 
