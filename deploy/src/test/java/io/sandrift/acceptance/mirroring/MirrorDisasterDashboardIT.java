@@ -218,9 +218,20 @@ class MirrorDisasterDashboardIT {
 
   @Test
   @Order(13)
-  void demotingTheNewerSiteOfASplitBrainNeedsConsent() throws Exception {
+  void theFocusStaysOnItsActionWhenTheOtherSiteReturns() throws Exception {
+    browser.script("document.querySelector('#page [data-action=demote-mirror]').focus()");
+
     eastCluster.server(1).restart();
     westCluster.awaitOutput("mirror status shop", "State +split", DEADLINE);
+    west.awaitText(".page-head", "split");
+
+    assertThat(browser.script("return document.activeElement.textContent").asText())
+        .isEqualTo("Demote");
+  }
+
+  @Test
+  @Order(14)
+  void demotingTheNewerSiteOfASplitBrainNeedsConsent() throws Exception {
     west.open("/mirrors/shop");
 
     assertThat(west.plan("demote-mirror")).contains("This is west", "demote east instead");
@@ -228,7 +239,7 @@ class MirrorDisasterDashboardIT {
   }
 
   @Test
-  @Order(14)
+  @Order(15)
   void onlyTheTickedMirrorsAreDemoted() throws Exception {
     east.open("/mirrors");
     tick("shop");
@@ -242,7 +253,7 @@ class MirrorDisasterDashboardIT {
   }
 
   @Test
-  @Order(15)
+  @Order(16)
   void aDeletionKeepsThePointsUnlessTicked() throws Exception {
     west.open("/mirrors/files");
     assertThat(west.plan("delete-mirror")).contains("remain as ordinary snapshots");

@@ -29,6 +29,7 @@ export function actionButton(action, subject, kind = "") {
   return button(action.label, () => begin(action, subject), {
     class: classes,
     "data-action": action.id,
+    "data-key": `action ${action.id}`, // or an update could turn the focused button into its neighbour
     "aria-haspopup": "dialog",
   });
 }
