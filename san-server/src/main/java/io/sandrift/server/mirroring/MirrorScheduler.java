@@ -7,6 +7,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.mirroring.link.Pair;
 import io.sandrift.server.mirroring.site.Site;
 import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.volume.catalog.CatalogException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -122,7 +123,7 @@ final class MirrorScheduler implements AutoCloseable {
   private void poll(Pair pair) {
     try {
       new PeerWatch(site, tools.records(), tools.pairs()).poll(pair);
-    } catch (CatalogException e) {
+    } catch (CatalogException | MirrorException e) { // the pair may have been removed meanwhile
       log.debug("Site '{}' is polled again later: {}", pair.name(), e.getMessage());
     } finally {
       beingPolled.remove(pair.name());
