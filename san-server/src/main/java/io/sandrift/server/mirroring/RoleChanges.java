@@ -91,15 +91,20 @@ public final class RoleChanges {
     try {
       return finish(closing);
     } catch (MirrorException e) {
-      while (e.reason() == MirrorException.Reason.SUPERSEDED && System.nanoTime() - deadline < 0) {
-        LockSupport.parkNanos(FINAL_POINT_PAUSE.toNanos());
-        Mirror now = records.current(closing);
-        if (now.generation() != closing.generation()) {
-          return now;
-        }
+      if (e.reason() != MirrorException.Reason.SUPERSEDED) {
+        throw e;
       }
-      throw e;
     }
+    while (System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(FINAL_POINT_PAUSE.toNanos());
+      Mirror now = records.current(closing);
+      if (now.generation() != closing.generation()) {
+        return now;
+      }
+    }
+    throw MirrorException.unavailable(
+        "mirror '%1$s' is closed to hosts, and is still taking its final point; wait until 'sandrift mirror status %1$s' says that it is demoted",
+        closing.name());
   }
 
   /** Makes this site active without losing a write. The other site must be demoted. */
