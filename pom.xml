@@ -36,7 +36,7 @@
     <!-- The date of the release, so that two builds of one commit are the same bytes. -->
     <project.build.outputTimestamp>2027-01-06T00:00:00Z</project.build.outputTimestamp>
 
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.7</zookeeper.version>
@@ -181,6 +181,12 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-javalite</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <!-- Comes with Nimbus. A newer version must have a sources jar, for its licence. -->
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>9.10.1</version>
       </dependency>
       <!-- Curator and gRPC ask for different versions of these. -->
       <dependency>
