@@ -57,7 +57,7 @@ class AuditIT {
           encryptionSecret endpoint every fingerprint host id immutableFor initiator initiators
           isOff label locality network password paths policy preferred prefix reason region remove
           secret secretAccessKey secretUrl server service serviceClass silence smtp source target to
-          url user verifyEvery olderThan
+          url user verifyEvery olderThan compression
           mirrors:name pairs:name address addresses mirror pair point replaces suffix through token"""
               .split("\\s+"));
 
