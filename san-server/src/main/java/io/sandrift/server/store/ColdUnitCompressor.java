@@ -45,8 +45,11 @@ final class ColdUnitCompressor {
    * The reason for a pass. Another is due when that changes.
    *
    * @param left what is compressed here, if the policy is to decompress
+   * @param damageChanges the store's, if anything is left: a unit with a lost frame is skipped, and
+   *     its repair leaves the savings as they were
    */
-  private record Cause(StoreCompression.Policy policy, long period, Savings left) {}
+  private record Cause(
+      StoreCompression.Policy policy, long period, Savings left, long damageChanges) {}
 
   private final ExtentStore store;
   private final StoreCompression compression;
@@ -78,7 +81,8 @@ final class ColdUnitCompressor {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  private void poll() {
+  /** Does all that is due. Called by the thread, or instead of {@link #start}. */
+  void poll() {
     if (hasLasted(coldAfter) || (hasLasted(SCARCE_PERIOD) && compression.isSpaceScarce())) {
       compression.beginPeriod();
       period++;
@@ -108,9 +112,11 @@ final class ColdUnitCompressor {
 
   private Cause causeOf(LineageStore lineage) {
     StoreCompression.Policy policy = policies.apply(lineage.id());
-    Savings here = compression.savings(lineage.id());
-    return new Cause(
-        policy, period, policy == StoreCompression.Policy.DECOMPRESS ? here : Savings.NONE);
+    Savings left =
+        policy == StoreCompression.Policy.DECOMPRESS
+            ? compression.savings(lineage.id())
+            : Savings.NONE;
+    return new Cause(policy, period, left, left.isAny() ? store.damage().changes() : 0);
   }
 
   /** Returns false if it is to be repeated at the next poll. */

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -557,8 +558,15 @@ public final class LineageStore implements Stage, ExtentUsage {
     store.meter().wrote(part.lengthBytes());
     int grain = part.firstGrain();
     HistoryRestorer restoring;
+    Set<Long> borrowed = new HashSet<>();
     Function<UnitIo.Work, IoStatus> exclusive =
-        step -> rewriter.decompressingFor(unit, () -> io.exclusive(unit, "restored", step));
+        step -> {
+          Supplier<IoStatus> change = () -> io.exclusive(unit, "restored", step);
+          // An empty part brings a trim, which a copy on a full disk needs to catch up.
+          return part.isEmpty()
+              ? rewriter.borrowingFor(unit, change, borrowed)
+              : rewriter.decompressingFor(unit, change);
+        };
     try {
       restoring = new HistoryRestorer(records, exclusive, unit, part, isCacheTrusted(), isInSync);
     } catch (IllegalArgumentException e) {
@@ -578,6 +586,7 @@ public final class LineageStore implements Stage, ExtentUsage {
         store.layers().copyThreads(),
         () -> {
           IoStatus status = restore(unit, restoring, isInSync);
+          rewriter.compressIfSpaceIsScarce(borrowed);
           if (status == IoStatus.OK && part.isCompressed()) {
             store.compression().noteArrival(this, unit);
           }

@@ -166,7 +166,8 @@ public final class StoreCompression {
       running = compressor;
     }
     threads.shutdown();
-    return (running == null || running.close(CLOSE_TIMEOUT))
-        && threads.awaitTermination(CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    boolean hasCompressorEnded = running == null || running.close(CLOSE_TIMEOUT);
+    return threads.awaitTermination(CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        && hasCompressorEnded;
   }
 }

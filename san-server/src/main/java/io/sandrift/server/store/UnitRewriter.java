@@ -47,6 +47,10 @@ final class UnitRewriter {
   /** One stripe unit on its way to a new slot. */
   private final class Rewrite {
     final long unit;
+
+    /** Whether the unit was decompressed on loan. Any saving is then worth a rewrite. */
+    boolean isRepayment;
+
     long from = UnitMap.NONE;
     long to = UnitMap.NONE;
     CompressedSlots.@Nullable Claim claim;
@@ -161,7 +165,9 @@ final class UnitRewriter {
         });
   }
 
-  /** Pays back what merges have borrowed, if the disk needs it. Their units aren't cold. */
+  /**
+   * Pays back what merges or resyncs have borrowed, if the disk needs it. Their units aren't cold.
+   */
   void compressIfSpaceIsScarce(Set<Long> units) {
     if (!units.isEmpty() && store.compression().isSpaceScarce()) {
       repay(units);
@@ -172,6 +178,7 @@ final class UnitRewriter {
     Collection<Long> left = units;
     for (int i = 0; i < MAX_REPAYMENTS && !left.isEmpty(); i++) {
       List<Rewrite> rewrites = left.stream().map(Rewrite::new).toList();
+      rewrites.forEach(each -> each.isRepayment = true);
       compressAll(rewrites);
       left = rewrites.stream().filter(Rewrite::wasOvertaken).map(each -> each.unit).toList();
     }
@@ -204,7 +211,7 @@ final class UnitRewriter {
   void renew(long unit) {
     if (compressed.contains(records.mainExtent(unit))
         && decompress(unit, SpaceClaim.LOAN, false) == IoStatus.OK) {
-      compress(List.of(unit));
+      repay(Set.of(unit));
     }
   }
 
@@ -332,14 +339,15 @@ final class UnitRewriter {
   private void encode(Rewrite rewrite, ByteBuffer plain) throws IOException {
     try (Scratch stored = new Scratch(UnitFrames.maxEncodedBytes(plain.capacity()))) {
       UnitFrames.Encoded encoded = UnitFrames.encode(plain, stored.bytes());
-      if (!encoded.isWorthwhile(slots.mainExtents().writtenBytes(rewrite.from))) {
+      int storedBytes = encoded.frames().storedBytes();
+      int writtenBytes = slots.mainExtents().writtenBytes(rewrite.from);
+      if (rewrite.isRepayment ? storedBytes >= writtenBytes : !encoded.isWorthwhile(writtenBytes)) {
         slots.ages().noteIncompressible(rewrite.from);
         return;
       }
       if (!UnitFrames.decodesTo(plain, stored.bytes(), encoded.frames())) {
         throw new IllegalStateException("unit " + rewrite.unit + " doesn't decode to its data");
       }
-      int storedBytes = encoded.frames().storedBytes();
       store.layers().setCompressedFormat();
       rewrite.to = slots.takeMainExtent(SpaceClaim.REPAYMENT);
       slots.fill(rewrite.to, 0, stored.bytes().limit(storedBytes), null);

@@ -1,12 +1,14 @@
 package io.sandrift.server.store;
 
 import static io.sandrift.server.store.CompressedStore.BLOCK;
+import static io.sandrift.server.store.CompressedStore.GRAIN;
 import static io.sandrift.server.store.CompressedStore.UNIT;
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.store.StoreCompression.Policy;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.compression.SampleData;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.lineage.View;
@@ -77,6 +79,25 @@ class ColdUnitCompressorTest {
 
     await().atMost(SOON).until(() -> questions.get() > 10);
     assertThat(store.savings()).isEqualTo(before);
+  }
+
+  @Test
+  void itDecompressesAUnitWithALostFrameOnceThatIsRepaired() throws Exception {
+    store.compress();
+    ReadableSectors good = store.salvage(0, GRAIN);
+    store.corrupt(BLOCK + 12);
+    policy = Policy.DECOMPRESS;
+    ColdUnitCompressor compressor =
+        new ColdUnitCompressor(store.disk.store, Duration.ofDays(7), any -> policy);
+    compressor.poll();
+    compressor.poll();
+    assertThat(store.savings().plainBytes()).isEqualTo(UNIT);
+
+    store.repair(0, good);
+    compressor.poll();
+
+    assertThat(store.savings()).isEqualTo(Savings.NONE);
+    store.verify(View.PLAIN);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.compression.SampleData;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.index.Savings;
@@ -93,6 +94,19 @@ final class CompressedStore implements AutoCloseable {
             length,
             ended::complete));
     return ended.orTimeout(1, TimeUnit.MINUTES).join();
+  }
+
+  /** Reads what can be read of the first unit. */
+  ReadableSectors salvage(int offset, int length) {
+    CompletableFuture<ReadableSectors> found = new CompletableFuture<>();
+    disk.volume.salvage(() -> View.PLAIN, 0, offset, length, found::complete);
+    return found.join();
+  }
+
+  void repair(int offset, ReadableSectors good) {
+    CompletableFuture<IoStatus> repaired = new CompletableFuture<>();
+    disk.volume.repair(() -> View.PLAIN, 0, offset, good, repaired::complete);
+    assertThat(repaired.join()).isEqualTo(IoStatus.OK);
   }
 
   void verify(View view) {

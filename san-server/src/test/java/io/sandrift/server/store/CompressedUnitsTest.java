@@ -149,6 +149,33 @@ class CompressedUnitsTest {
   }
 
   @Test
+  void onAFullDiskATrimTakesNoSpaceIfTheRestBarelyCompresses() {
+    store.write(View.PLAIN, 0, SampleData.of(12 * GRAIN, 512, new Random(2)));
+    store.write(View.PLAIN, 12 * GRAIN, filled(4 * GRAIN, 9));
+    store.compress();
+    store.fillDisk();
+    long before = store.usedBytes();
+
+    store.zero(View.PLAIN, 14 * GRAIN, 2 * GRAIN);
+
+    store.verify(View.PLAIN);
+    assertThat(store.usedBytes()).isLessThan(before);
+  }
+
+  @Test
+  void onAFullDiskAResyncDeliversTrims() throws Exception {
+    try (CompressedStore source = CompressedStore.of(directory.resolve("source"), 2)) {
+      source.zero(View.PLAIN, 0, UNIT / 2);
+      store.fillDisk();
+
+      store.disk.copyFrom(source.disk, 0, 0, 8);
+
+      assertThat(store.disk.read(View.PLAIN, 2 * UNIT)).isEqualTo(source.expected);
+      assertThat(store.usedBytes()).isEqualTo(source.usedBytes());
+    }
+  }
+
+  @Test
   void aTrimOfAUnitWithLayersFreesSpace() {
     store.write(AFTER, 0, filled(BLOCK, 9));
     long before = store.usedBytes();

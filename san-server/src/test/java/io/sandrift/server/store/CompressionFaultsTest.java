@@ -23,7 +23,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,7 +68,7 @@ class CompressionFaultsTest {
         store.disk.volume.rewriter().decompress(0);
         store.disk.restart(End.POWER_CUT_THAT_SPARES_THE_INDEX, new Random(seed));
 
-        assertThat(salvage(store, 0, UNIT).flawed().isEmpty()).isTrue();
+        assertThat(store.salvage(0, UNIT).flawed().isEmpty()).isTrue();
         store.compress();
       }
     }
@@ -129,7 +128,7 @@ class CompressionFaultsTest {
             store.disk.store.damage().ranges(CrashingStore.ID, 0, Map.of(0L, View.PLAIN));
         assertThat(ranges).extracting(DamagedRange::length).containsExactly(GRAIN);
 
-        repair(store, ranges.get(0).offset(), salvage(other, ranges.get(0).offset(), GRAIN));
+        store.repair(ranges.get(0).offset(), other.salvage(ranges.get(0).offset(), GRAIN));
 
         store.verify(View.PLAIN);
         assertThat(store.isCompressed(0)).isTrue();
@@ -224,8 +223,9 @@ class CompressionFaultsTest {
       store.corrupt(BLOCK + 12);
 
       ReadableSectors found =
-          salvage(store, 0, GRAIN)
-              .withOutdated(salvage(stale, 0, GRAIN), any -> Recency.ACKNOWLEDGED);
+          store
+              .salvage(0, GRAIN)
+              .withOutdated(stale.salvage(0, GRAIN), any -> Recency.ACKNOWLEDGED);
 
       assertThat(found.lost().stream()).containsExactly(8, 9, 10, 11, 12, 13, 14, 15);
     }
@@ -238,7 +238,7 @@ class CompressionFaultsTest {
 
       store.write(View.PLAIN, 0, filled(BLOCK, 9));
 
-      BitSet lost = salvage(store, 0, UNIT).lost();
+      BitSet lost = store.salvage(0, UNIT).lost();
       assertThat(lost.nextSetBit(0)).isEqualTo(8);
       assertThat(lost.cardinality()).isEqualTo(SECTORS_PER_GRAIN - 8);
     }
@@ -292,17 +292,5 @@ class CompressionFaultsTest {
           .until(() -> store.disk.store.damage().blocks() == 0 && store.isCompressed(0));
       store.verify(View.PLAIN);
     }
-  }
-
-  private static ReadableSectors salvage(CompressedStore store, int offset, int length) {
-    CompletableFuture<ReadableSectors> found = new CompletableFuture<>();
-    store.disk.volume.salvage(() -> View.PLAIN, 0, offset, length, found::complete);
-    return found.join();
-  }
-
-  private static void repair(CompressedStore store, int offset, ReadableSectors good) {
-    CompletableFuture<IoStatus> repaired = new CompletableFuture<>();
-    store.disk.volume.repair(() -> View.PLAIN, 0, offset, good, repaired::complete);
-    assertThat(repaired.join()).isEqualTo(IoStatus.OK);
   }
 }

@@ -102,6 +102,9 @@ public final class SlotPool implements Closeable {
   /** The length of each file at the start. It holds until the file is opened. */
   private volatile List<Long> startLengths = List.of();
 
+  /** Guarded by this. */
+  private boolean isClosed;
+
   public SlotPool(
       ChecksummedFileOpener opener, Writeback writeback, Path directory, int slotBytes) {
     this.opener = opener;
@@ -725,6 +728,7 @@ public final class SlotPool implements Closeable {
 
   @Override
   public synchronized void close() throws IOException {
+    isClosed = true;
     for (WrittenBlocks blocks : written.values()) {
       blocks.close();
     }
@@ -753,6 +757,10 @@ public final class SlotPool implements Closeable {
   private synchronized ChecksummedFile open(int index) throws IOException {
     ChecksummedFile file = files.get(index);
     if (file == null) {
+      // Work may outlast a store's close, and its slot may have another owner by then.
+      if (isClosed) {
+        throw new IOException(path(index) + " can't be opened, since its store is closed");
+      }
       // Opening would make a new file and drop the checksums, so that lost data read as zeros.
       if (length(index) > 0 && opener.inspect(path(index)).length() == 0) {
         throw new IOException(

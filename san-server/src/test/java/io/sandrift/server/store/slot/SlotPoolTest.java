@@ -2,6 +2,7 @@ package io.sandrift.server.store.slot;
 
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.store.file.FileLayer;
@@ -50,6 +51,16 @@ class SlotPoolTest {
     assertThat(family.take(true)).isZero();
     assertThat(family.take(true)).isEqualTo(1);
     assertThat(family.take(false)).as("without growing").isEqualTo(-1);
+  }
+
+  @Test
+  void aClosedPoolOpensNoFileAgain() throws Exception {
+    SlotPool family = family();
+    family.file(0);
+
+    family.close();
+
+    assertThatThrownBy(() -> family.file(0)).hasMessageContaining("its store is closed");
   }
 
   @Test
