@@ -70,7 +70,9 @@ final class SimulatedSite {
     this.random = new Random(random.nextLong());
     this.directory = directory;
     this.isWriteThrough = random.nextBoolean();
-    int copies = FaultMix.pick(random, List.of(1, 2, 2, 2, 2, 3));
+    int copies =
+        Integer.getInteger(
+            "sandrift.drives.copies", FaultMix.pick(random, List.of(1, 2, 2, 2, 2, 3)));
     Map<ServerId, Double> holders = new HashMap<>();
     // A server without a copy lets a session outlast the crash of all copies.
     int servers = copies == 1 || (copies == 2 && random.nextBoolean()) ? copies + 1 : copies;
