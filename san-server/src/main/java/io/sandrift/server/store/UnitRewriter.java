@@ -49,7 +49,7 @@ final class UnitRewriter {
     final long unit;
 
     /** Whether the unit was decompressed on loan. Any saving is then worth a rewrite. */
-    boolean isRepayment;
+    final boolean isRepayment;
 
     long from = UnitMap.NONE;
     long to = UnitMap.NONE;
@@ -62,7 +62,12 @@ final class UnitRewriter {
     long crc;
 
     Rewrite(long unit) {
+      this(unit, false);
+    }
+
+    Rewrite(long unit, boolean isRepayment) {
       this.unit = unit;
+      this.isRepayment = isRepayment;
     }
 
     /** Under the unit's lock. Returns whether it is this rewrite's turn. */
@@ -177,8 +182,7 @@ final class UnitRewriter {
   private void repay(Set<Long> units) {
     Collection<Long> left = units;
     for (int i = 0; i < MAX_REPAYMENTS && !left.isEmpty(); i++) {
-      List<Rewrite> rewrites = left.stream().map(Rewrite::new).toList();
-      rewrites.forEach(each -> each.isRepayment = true);
+      List<Rewrite> rewrites = left.stream().map(unit -> new Rewrite(unit, true)).toList();
       compressAll(rewrites);
       left = rewrites.stream().filter(Rewrite::wasOvertaken).map(each -> each.unit).toList();
     }
