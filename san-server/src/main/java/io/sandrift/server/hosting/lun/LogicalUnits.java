@@ -181,9 +181,13 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
                     new SharedUnit(self.value(), process, this, lease::current),
                     fence,
                     new LunStateSync.Context(
-                        register, broadcast, lease, thread, nanoClock, changeTimeout)));
+                        register, broadcast, lease, this::find, thread, nanoClock, changeTimeout)));
     thread.execute(agreement::refresh);
     return agreement.unit();
+  }
+
+  private Optional<LunStateSync> find(VolumeId volume) {
+    return Optional.ofNullable(units.get(volume));
   }
 
   /** Closes a volume's logical unit at this server. */

@@ -15,10 +15,12 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -71,6 +73,7 @@ final class LunStateSync {
   private final LunStateStore register;
   private final LunStateBroadcast broadcast;
   private final MembershipLease lease;
+  private final Function<VolumeId, Optional<LunStateSync>> openUnits;
   private final Worker thread;
   private final LongSupplier nanoClock;
   private final long timeoutNanos;
@@ -90,12 +93,14 @@ final class LunStateSync {
   /**
    * What the agreements of all volumes at this server share.
    *
+   * @param openUnits finds the agreement of a volume that is open here
    * @param limit how long a change may take to reach all servers before it is answered with BUSY
    */
   record Context(
       LunStateStore register,
       LunStateBroadcast broadcast,
       MembershipLease lease,
+      Function<VolumeId, Optional<LunStateSync>> openUnits,
       Worker thread,
       LongSupplier nanoClock,
       Duration limit) {}
@@ -108,6 +113,7 @@ final class LunStateSync {
     this.register = context.register();
     this.broadcast = context.broadcast();
     this.lease = context.lease();
+    this.openUnits = context.openUnits();
     this.thread = context.thread();
     this.nanoClock = context.nanoClock();
     this.timeoutNanos = context.limit().toNanos();
@@ -234,6 +240,10 @@ final class LunStateSync {
                 log.info("Volume '{}': a change isn't made: {}", name, reason(failure));
                 needsRefresh = true;
               }
+              if (isClosed) {
+                // A successor settles only what it has read itself: this state may be outdated.
+                openNow().refresh();
+              }
               next.listener().done(failure == null ? outcome : new Outcome.Busy<>());
               pump();
             },
@@ -358,7 +368,8 @@ final class LunStateSync {
   private CompletableFuture<Void> settle(
       UnitState state, byte[] content, long changedAt, long until) {
     CompletableFuture<Void> quiet =
-        unit.adopt(state).copy().orTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
+        CompletableFuture.allOf(unit.adopt(state), openNow().unit.adopt(state))
+            .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
     // A primary that has lost only ZooKeeper continues the requests that it has admitted,
     // unless it is told.
     Set<ServerId> alsoTo = state.abortsTasks() ? fence.primaries() : Set.of();
@@ -387,10 +398,19 @@ final class LunStateSync {
         .thenComposeAsync(
             revoked ->
                 CompletableFuture.allOf(
-                    fence.fenceRevoked(),
+                    openNow().fence.fenceRevoked(),
                     broadcast.fence(volume, state.revision(), changedAt, until)),
             thread)
         .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Returns this agreement, or its successor if the unit was closed and opened again during a
+   * change. The successor may have read the state before the change, and broadcasts skip this
+   * server.
+   */
+  private LunStateSync openNow() {
+    return openUnits.apply(volume).orElse(this);
   }
 
   private long deadline() {

@@ -9,6 +9,7 @@ import io.sandrift.server.scsi.disk.Reply;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -390,6 +391,45 @@ class LogicalUnitsTest {
     cluster.runFor(Duration.ofSeconds(2));
 
     assertThat(send(b.login("two"), READ_KEYS)).isEqualTo("BUSY");
+  }
+
+  /** The first server closes the unit and opens it again, while its host's change is in flight. */
+  private static SimulatedCluster reopenedDuring(Consumer<Initiator> change, long seed) {
+    SimulatedCluster its = new SimulatedCluster(seed, 2);
+    Server server = its.server(0);
+    its.runFor(Duration.ofSeconds(1));
+    change.accept(server.login("one"));
+    its.runFor(Duration.ofMillis(2));
+    server.closeUnit();
+    server.openUnit();
+    return its;
+  }
+
+  @Test
+  void aUnitThatIsReopenedDuringItsOwnChangeAdmitsNothingThatOthersRefuse() {
+    Seeds.each(
+        50,
+        seed -> {
+          SimulatedCluster its = reopenedDuring(one -> one.begin(RESERVE_6, new byte[0]), seed);
+          Initiator elsewhere = its.server(1).login("two");
+
+          its.runUntil(() -> write(elsewhere).equals(CONFLICT));
+
+          assertThat(write(its.server(0).login("three"))).isNotEqualTo("GOOD");
+        });
+  }
+
+  @Test
+  void aUnitThatIsReopenedDuringItsOwnChangeSoonSettles() {
+    Seeds.each(
+        50,
+        seed -> {
+          SimulatedCluster its = reopenedDuring(one -> begin(one, REGISTER, 0, 1, 0), seed);
+
+          its.runFor(Duration.ofSeconds(2));
+
+          assertThat(keys(its.server(0))).isOne();
+        });
   }
 
   @Test
