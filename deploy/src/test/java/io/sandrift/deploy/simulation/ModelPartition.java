@@ -242,7 +242,7 @@ final class ModelPartition {
       if (isJoining(copy)) {
         copy.disk.transfers++;
         source().disk.transfers++;
-      } else if (copy.nextDisk != null) {
+      } else if (copy.nextDisk != null && copy.disk.server.isMoving(volume)) {
         copy.disk.transfers++;
         copy.nextDisk.transfers++;
       }
@@ -278,6 +278,7 @@ final class ModelPartition {
     Copy copy = copies.get(from.server.id);
     if (copy != null && copy.disk.equals(from) && copy.nextDisk == null && hasRoom(to)) {
       copy.nextDisk = to;
+      to.server.moves.add(volume);
       copy.toMove = (double) bytes;
       to.used += bytes;
       copy.reserved = bytes;
@@ -286,7 +287,7 @@ final class ModelPartition {
 
   private void moveWithinItsServer(Copy copy, int seconds) {
     ModelDisk to = copy.nextDisk;
-    if (to == null) {
+    if (to == null || !to.server.isMoving(volume)) {
       return;
     }
     copy.toMove -= seconds * Math.min(copy.disk.bytesCopiedInASecond(), to.bytesCopiedInASecond());
@@ -306,6 +307,7 @@ final class ModelPartition {
   private void endMoveWithinAServer(Copy copy) {
     if (copy.nextDisk != null) {
       copy.nextDisk.used -= copy.reserved;
+      copy.nextDisk.server.moves.remove(volume);
       copy.nextDisk = null;
     }
   }

@@ -10,6 +10,10 @@ final class ModelServer {
   final ServerId id;
   final List<ModelDisk> disks = new ArrayList<>();
   final ModelGauge link;
+
+  /** The volume of each copy that is to move between its disks, in the order of the requests. */
+  final List<ModelVolume> moves = new ArrayList<>();
+
   boolean runs = true;
   String zone = "";
   int weight = 1;
@@ -24,6 +28,11 @@ final class ModelServer {
     ModelDisk disk = new ModelDisk(this, diskClass, speed, capacity);
     disks.add(disk);
     return disk;
+  }
+
+  /** Like a real server, it moves the copies of one volume at a time between its disks. */
+  boolean isMoving(ModelVolume volume) {
+    return moves.indexOf(volume) == 0;
   }
 
   /** Whether messages queue for its link. */
