@@ -278,6 +278,7 @@ def system_disk():
     a.run("disk rotate-key", 4)
     a.run("disk key")
     assert "Done" in a.run("disk rotate-key")
+    until(lambda: len(a.stored_keys()) == 1, 60, "the retirement of the old keys")
     (newest,) = a.run("disk key").split()
     assert all(a.accepts(newest)) and not any(a.accepts(new) + a.accepts(old))
 
