@@ -24,6 +24,9 @@ public final class LibraryFaults extends TurboFilter {
   /** ZooKeeper's server replaces the JVM's default handler by one that logs this. */
   private static final String THREAD_DIED = "Thread {} died";
 
+  private static final String HANDSHAKE_LISTENER =
+      "org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier";
+
   @Override
   public FilterReply decide(
       @Nullable Marker marker,
@@ -52,8 +55,19 @@ public final class LibraryFaults extends TurboFilter {
 
   /** The libraries also log lost connections. An exception of our own has escaped from our code. */
   private static boolean isUnexpected(Throwable exception) {
-    return FaultHandler.isBug(exception)
+    return (FaultHandler.isBug(exception) && !isHandshakeWithoutQuorum(exception))
         || FaultHandler.unwrapped(exception).getClass().getName().startsWith("io.sandrift.");
+  }
+
+  /**
+   * ZooKeeper 3.9 counts a failed TLS handshake in its server's statistics, which it lacks while it
+   * has no quorum. Netty closes the connection anyway.
+   */
+  private static boolean isHandshakeWithoutQuorum(Throwable exception) {
+    StackTraceElement[] trace = exception.getStackTrace();
+    return exception instanceof NullPointerException
+        && trace.length > 0
+        && trace[0].getClassName().equals(HANDSHAKE_LISTENER);
   }
 
   private static @Nullable Throwable lastOf(@Nullable Object @Nullable [] arguments) {

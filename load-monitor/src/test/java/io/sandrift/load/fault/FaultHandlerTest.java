@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
+import org.apache.zookeeper.server.NettyServerCnxnFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -84,6 +85,25 @@ class FaultHandlerTest {
     loop.newPromise().addListener(done -> fail()).setSuccess(true);
 
     awaitFault();
+  }
+
+  @Test
+  void aHandshakeThatFailsAtAZooKeeperWithoutQuorumIsNoFault() throws Exception {
+    String listener =
+        Class.forName(NettyServerCnxnFactory.class.getName() + "$CertificateVerifier").getName();
+    NullPointerException noServer = new NullPointerException();
+    noServer.setStackTrace(
+        new StackTraceElement[] {new StackTraceElement(listener, "operationComplete", null, -1)});
+
+    loop.newPromise()
+        .addListener(
+            done -> {
+              throw noServer;
+            })
+        .setSuccess(true);
+    loop.submit(() -> {}).sync();
+
+    assertThat(FaultHandler.count()).isZero();
   }
 
   @Test
