@@ -242,7 +242,9 @@ final class Drive {
         destroyedBlocks += pages;
       } else if (file.name.matches("write-log|ledger.*")) {
         destroyedBlocks = Short.MAX_VALUE; // nobody knows which writes the copy lacks
-        passingErrors++; // a start that has already read the log fails once
+      }
+      if (file.name.matches("write-log|ledger.*|run")) {
+        passingErrors++; // a start that has already read the file fails once
       }
     } else if (!fault.endsTheProcess()) {
       passing = fault;
