@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A period is an hour at most on a disk that is filling up, where space matters more than speed.
  * Such a disk decompresses nothing in the background.
+ *
+ * <p>It does nothing after a failed sync, also once the server has restarted. A free slot may have
+ * a sector that can't be written, and a rewrite into it would fail the disk again at each start.
  */
 final class ColdUnitCompressor {
   private static final Logger LOG = LoggerFactory.getLogger(ColdUnitCompressor.class);
@@ -74,6 +77,11 @@ final class ColdUnitCompressor {
   }
 
   void start() {
+    if (store.followsFailedSync()) {
+      LOG.warn(
+          "After a failed sync, {} isn't compressed or decompressed in the background; check the disk, then reboot",
+          store.directory());
+    }
     thread.every(min(MAX_POLL_INTERVAL, coldAfter.dividedBy(4)), this::poll);
   }
 
@@ -107,7 +115,7 @@ final class ColdUnitCompressor {
   }
 
   private boolean isWorking() {
-    return !thread.isClosed() && !store.health().hasFailed();
+    return !thread.isClosed() && !store.health().hasFailed() && !store.followsFailedSync();
   }
 
   private Cause causeOf(LineageStore lineage) {

@@ -434,7 +434,16 @@ public final class ExtentStore implements AutoCloseable {
 
   /** See {@link LineageStore#isCacheTrusted}. */
   boolean isCacheTrusted() {
-    return isHealthy() && !run.followsFailedSync();
+    return isHealthy() && !followsFailedSync();
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /** Whether an earlier run had a failed sync, and no reboot or remount has come since. */
+  boolean followsFailedSync() {
+    return run.followsFailedSync();
   }
 
   DirectReads directReads() {

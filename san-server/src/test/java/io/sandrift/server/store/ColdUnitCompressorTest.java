@@ -101,6 +101,22 @@ class ColdUnitCompressorTest {
   }
 
   @Test
+  void itRewritesNothingAfterARestartThatFollowsAFailedSync() throws Exception {
+    store.compress();
+    Savings before = store.savings();
+    store.disk.flush();
+    store.disk.files.setSyncFails(true);
+    store.disk.volume.rewriter().decompress(0);
+    store.disk.store.close();
+    store.disk.files.setSyncFails(false);
+    store.disk.open();
+
+    new ColdUnitCompressor(store.disk.store, Duration.ofDays(7), any -> Policy.DECOMPRESS).poll();
+
+    assertThat(store.savings()).isEqualTo(before);
+  }
+
+  @Test
   void itCompressesOnAFullDisk() {
     store.fillDisk();
 
