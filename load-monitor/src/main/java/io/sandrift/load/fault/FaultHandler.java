@@ -145,10 +145,14 @@ public final class FaultHandler {
    * requests get its subclass {@code CuratorClosedException}; those in flight get various messages.
    */
   private static boolean isFromClosedCurator(Throwable exception) {
-    StackTraceElement[] trace = exception.getStackTrace();
     return exception instanceof IllegalStateException
-        && trace.length > 0
-        && trace[0].getClassName().startsWith("org.apache.curator.");
+        && classThatThrew(exception).startsWith("org.apache.curator.");
+  }
+
+  /** The name of the class that has thrown an exception, or "" if it has no stack trace. */
+  static String classThatThrew(Throwable exception) {
+    StackTraceElement[] trace = exception.getStackTrace();
+    return trace.length > 0 ? trace[0].getClassName() : "";
   }
 
   private static void appendToFile(Fault fault) {

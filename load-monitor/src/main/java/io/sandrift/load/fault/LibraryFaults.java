@@ -64,10 +64,8 @@ public final class LibraryFaults extends TurboFilter {
    * has no quorum. Netty closes the connection anyway.
    */
   private static boolean isHandshakeWithoutQuorum(Throwable exception) {
-    StackTraceElement[] trace = exception.getStackTrace();
     return exception instanceof NullPointerException
-        && trace.length > 0
-        && trace[0].getClassName().equals(HANDSHAKE_LISTENER);
+        && FaultHandler.classThatThrew(exception).equals(HANDSHAKE_LISTENER);
   }
 
   private static @Nullable Throwable lastOf(@Nullable Object @Nullable [] arguments) {
