@@ -441,7 +441,7 @@ public final class ExtentStore implements AutoCloseable {
     return directory;
   }
 
-  /** Whether an earlier run had a failed sync, and no reboot or remount has come since. */
+  /** True from the first start after a failed sync until the next reboot or remount after that. */
   boolean followsFailedSync() {
     return run.followsFailedSync();
   }
