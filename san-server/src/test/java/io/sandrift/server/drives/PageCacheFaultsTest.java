@@ -205,6 +205,36 @@ class PageCacheFaultsTest {
   }
 
   @Test
+  void aFailedWriteOverDamageDoesNotUndoAnEarlierWriteBesideIt() {
+    dropAWrite();
+    drive.forgetWriteErrors();
+    assertThat(host.unreadableBlocks()).isOne();
+    openLog();
+    write(2 * BLOCK, BLOCK, true);
+    drive.change(EXTENTS, file -> file.makeUnwritable(2));
+
+    write(BLOCK, 2 * BLOCK, false);
+    drive.reclaimMemory(true);
+
+    assertThat(host.unreadableBlocks()).isPositive();
+    assertThat(disk.store().isHealthy()).isFalse();
+  }
+
+  @Test
+  void aRepairThatMeetsABadSectorIsNoFailedSync() {
+    dropAWrite();
+    drive.forgetWriteErrors();
+    assertThat(host.unreadableBlocks()).isOne();
+    write(2 * BLOCK, BLOCK, false);
+    drive.change(EXTENTS, file -> file.makeUnwritable(1));
+
+    write(BLOCK, 2 * BLOCK, false);
+
+    assertThat(host.flush()).isTrue();
+    assertThat(host.unreadableBlocks()).isOne();
+  }
+
+  @Test
   void aFailedSyncIsKnownAtTheNextStartEvenIfTheDriveTookNoNoteOfIt() throws Exception {
     write(0, 32 * BLOCK, false);
     drive.change("run", file -> file.makeUnwritable(0));

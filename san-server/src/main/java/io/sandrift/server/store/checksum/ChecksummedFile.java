@@ -594,6 +594,12 @@ public final class ChecksummedFile implements ExtentFile {
       }
     }
     marks.noteDamaged(upkeep::flawedRegions);
+    if (dataFile.isUnsynced(position)
+        && !Arrays.stream(meanwhile).allMatch(BlockChecksum::isDamaged)) {
+      // The sound blocks lose their checksums. If the disk then fails the write, they read as what
+      // it has, which must not be older than their last write.
+      dataFile.sync();
+    }
     checksums.putDurably(first, meanwhile);
     data.writeDurably(source, position);
     checksums.putDurably(first, after);
