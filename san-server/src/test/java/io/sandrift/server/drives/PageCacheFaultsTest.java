@@ -205,7 +205,7 @@ class PageCacheFaultsTest {
   }
 
   @Test
-  void aFailedWriteOverDamageDoesNotUndoAnEarlierWriteBesideIt() {
+  void aWriteOverDamageAndABadSectorLosesNoDurableWrite() throws Exception {
     dropAWrite();
     drive.forgetWriteErrors();
     assertThat(host.unreadableBlocks()).isOne();
@@ -215,23 +215,15 @@ class PageCacheFaultsTest {
 
     write(BLOCK, 2 * BLOCK, false);
     drive.reclaimMemory(true);
+    host.unreadableBlocks();
+    assertThat(host.flush()).isFalse();
+    disk.close();
+    end(Fault.POWER_CUT);
+    drive.change(EXTENTS, DriveFile::replaceBadSectors);
+    start();
+    host.expected.lossReported();
 
-    assertThat(host.unreadableBlocks()).isPositive();
-    assertThat(disk.store().isHealthy()).isFalse();
-  }
-
-  @Test
-  void aRepairThatMeetsABadSectorIsNoFailedSync() {
-    dropAWrite();
-    drive.forgetWriteErrors();
-    assertThat(host.unreadableBlocks()).isOne();
-    write(2 * BLOCK, BLOCK, false);
-    drive.change(EXTENTS, file -> file.makeUnwritable(1));
-
-    write(BLOCK, 2 * BLOCK, false);
-
-    assertThat(host.flush()).isTrue();
-    assertThat(host.unreadableBlocks()).isOne();
+    assertThat(host.unreadableBlocks()).isZero();
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -525,27 +526,61 @@ public final class ChecksummedFile implements ExtentFile {
     }
   }
 
+  /** Writes each run of sound blocks, and each run of damaged ones, in its own way. */
   private void replace(ByteBuffer source, long position, long[] after) throws IOException {
     inspector.providePage(position);
     int first = blockAt(position);
     long[] before = checksums.get(first, after.length);
-    if (BlockChecksum.isAnyDamaged(before) || BlockChecksum.isAnyDamaged(after)) {
-      replaceDamaged(source, position, before, after);
-    } else {
-      int start = source.position();
-      checksums.put(first, new long[after.length]);
-      try {
-        data.write(source, position);
-      } catch (IOException e) {
-        // The blocks that it hasn't reached are what they were.
-        Arrays.fill(before, 0, blocksIn(position, source.position() - start), BlockChecksum.NONE);
-        checksums.put(first, before);
-        throw e;
-      } finally {
-        dataFile.noteUnsynced(position);
-      }
-      checksums.put(first, after);
+    if (!BlockChecksum.isAnyDamaged(before) && !BlockChecksum.isAnyDamaged(after)) {
+      replaceSound(source, position, before, after);
+      return;
     }
+    IntPredicate isDamaged =
+        i -> BlockChecksum.isDamaged(before[i]) || BlockChecksum.isDamaged(after[i]);
+    int limit = source.limit();
+    long at = position;
+    try {
+      for (int from = 0, to = 1; to <= after.length; to++) {
+        if (to < after.length && isDamaged.test(to) == isDamaged.test(from)) {
+          continue;
+        }
+        long end = (long) (first + to) * BLOCK_BYTES;
+        source.limit((int) Math.min(limit, source.position() + end - at));
+        long[] runBefore = Arrays.copyOfRange(before, from, to);
+        long[] runAfter = Arrays.copyOfRange(after, from, to);
+        if (isDamaged.test(from)) {
+          replaceDamaged(source, at, runBefore, runAfter);
+        } else {
+          replaceSound(source, at, runBefore, runAfter);
+        }
+        from = to;
+        at = end;
+      }
+    } finally {
+      source.limit(limit);
+    }
+  }
+
+  private void replaceSound(ByteBuffer source, long position, long[] before, long[] after)
+      throws IOException {
+    int first = blockAt(position);
+    int start = source.position();
+    checksums.put(first, new long[after.length]);
+    try {
+      data.write(source, position);
+    } catch (IOException e) {
+      // Each block is new or as it was, except one in which the write has stopped.
+      int written = source.position() - start;
+      int complete = blockAt(position + written) - first;
+      System.arraycopy(after, 0, before, 0, complete);
+      Arrays.fill(before, complete, blocksIn(position, written), BlockChecksum.NONE);
+      checksums.put(first, before);
+      inspector.noteChanged(first, Arrays.copyOf(after, complete));
+      throw e;
+    } finally {
+      dataFile.noteUnsynced(position);
+    }
+    checksums.put(first, after);
     inspector.noteChanged(first, after);
   }
 
@@ -587,22 +622,15 @@ public final class ChecksummedFile implements ExtentFile {
     int first = blockAt(position);
     long[] meanwhile = new long[after.length];
     for (int i = 0; i < after.length; i++) {
-      if (BlockChecksum.isDamaged(before[i]) || BlockChecksum.isDamaged(after[i])) {
-        meanwhile[i] = BlockChecksum.isDamaged(before[i]) ? before[i] : after[i];
-        damage.set(first + i, true);
-        marks.askForUpkeep();
-      }
+      meanwhile[i] = BlockChecksum.isDamaged(before[i]) ? before[i] : after[i];
+      damage.set(first + i, true);
     }
+    marks.askForUpkeep();
     marks.noteDamaged(upkeep::flawedRegions);
-    if (dataFile.isUnsynced(position)
-        && !Arrays.stream(meanwhile).allMatch(BlockChecksum::isDamaged)) {
-      // The sound blocks lose their checksums. If the disk then fails the write, they read as what
-      // it has, which must not be older than their last write.
-      dataFile.sync();
-    }
     checksums.putDurably(first, meanwhile);
     data.writeDurably(source, position);
     checksums.putDurably(first, after);
+    inspector.noteChanged(first, after);
   }
 
   // ---- Zeroing.
@@ -670,10 +698,9 @@ public final class ChecksummedFile implements ExtentFile {
     synchronized (locks.of(position)) {
       zeroDamaged(position, length);
       forget(position, length);
-      if (!data.punch(position, length)) {
+      if (!dataFile.punch(position, length)) {
         return false;
       }
-      dataFile.noteUnsynced(position);
       long[] zeros = new long[length / BLOCK_BYTES];
       Arrays.fill(zeros, BlockChecksum.OF_ZEROS);
       checksums.put(first, zeros);

@@ -74,6 +74,25 @@ final class DataFile {
     return unsynced.contains(ChecksummedFile.spanAt(position));
   }
 
+  /**
+   * Makes a hole within one span, whose blocks have no checksums meanwhile. A file system may write
+   * their dirty pages first. If that is what fails, only a sync tells that they have older data.
+   */
+  boolean punch(long position, long length) throws IOException {
+    try {
+      if (!file.punch(position, length)) {
+        return false;
+      }
+    } catch (IOException e) {
+      if (isUnsynced(position) && !disk.hasSyncFailed()) {
+        sync();
+      }
+      throw e;
+    }
+    noteUnsynced(position);
+    return true;
+  }
+
   /** Whether a span has no data. */
   boolean isSpanAHole(int span) throws IOException {
     return file.isKnownHole((long) span * ChecksummedFile.SPAN_BYTES, ChecksummedFile.SPAN_BYTES);
