@@ -34,7 +34,7 @@ class FailedChangesTest {
   @TempDir Path directory;
   private ChecksummedFile file;
   private boolean hasSyncFailed;
-  private boolean failsPunches;
+  private String punchFailure;
 
   /** The next write fails after so many bytes, unless this is 0. */
   private int shortWriteBytes;
@@ -124,7 +124,7 @@ class FailedChangesTest {
   @Test
   void aPunchThatFailsWithAWritebackIsAFailedSync() {
     loseTheCache();
-    failsPunches = true;
+    punchFailure = "Input/output error";
 
     assertThatIOException().isThrownBy(() -> file.punch(BLOCK, BLOCK));
 
@@ -133,19 +133,28 @@ class FailedChangesTest {
 
   @Test
   void aPunchThatFailsAloneCostsNoData() throws IOException {
-    failsPunches = true;
+    punchFailure = "Input/output error";
 
     assertThatIOException().isThrownBy(() -> file.punch(BLOCK, BLOCK));
 
     assertThat(read(1)).isEqualTo(blocks(1, 2));
   }
 
+  @Test
+  void aPunchOnAFullDiskWaitsForNoSync() {
+    punchFailure = "No space left on device";
+
+    assertThatIOException().isThrownBy(() -> file.punch(BLOCK, BLOCK));
+
+    drive.change(EXTENTS, its -> assertThat(its.isDirty()).isTrue());
+  }
+
   private void intercept(Path path, String method, Object[] arguments) throws IOException {
     if (!path.endsWith(EXTENTS)) {
       return;
     }
-    if (method.equals("punch") && failsPunches) {
-      throw new IOException("Input/output error");
+    if (method.equals("punch") && punchFailure != null) {
+      throw new IOException(punchFailure);
     }
     if (method.equals("write") && shortWriteBytes > 0) {
       ByteBuffer source = (ByteBuffer) arguments[0];

@@ -657,8 +657,14 @@ public final class ChecksummedFile implements ExtentFile {
       return true;
     }
     for (long at = from; at < to; at += lengthInSpan(at, to - at)) {
-      if (!punchInSpan(at, lengthInSpan(at, to - at))) {
-        return false;
+      try {
+        if (!punchInSpan(at, lengthInSpan(at, to - at))) {
+          return false;
+        }
+      } catch (IOException e) {
+        // A file system may write the dirty pages first, and their blocks have no checksums now.
+        dataFile.checkForFailedWriteback(at, e);
+        throw e;
       }
     }
     return true;
@@ -698,9 +704,10 @@ public final class ChecksummedFile implements ExtentFile {
     synchronized (locks.of(position)) {
       zeroDamaged(position, length);
       forget(position, length);
-      if (!dataFile.punch(position, length)) {
+      if (!data.punch(position, length)) {
         return false;
       }
+      dataFile.noteUnsynced(position);
       long[] zeros = new long[length / BLOCK_BYTES];
       Arrays.fill(zeros, BlockChecksum.OF_ZEROS);
       checksums.put(first, zeros);

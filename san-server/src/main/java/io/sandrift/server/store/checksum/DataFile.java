@@ -1,5 +1,6 @@
 package io.sandrift.server.store.checksum;
 
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,22 +76,17 @@ final class DataFile {
   }
 
   /**
-   * Makes a hole within one span, whose blocks have no checksums meanwhile. A file system may write
-   * their dirty pages first. If that is what fails, only a sync tells that they have older data.
+   * Finds out whether a call has failed because the disk refused a span's earlier changes. Only a
+   * sync tells that, so the caller must not hold the span's lock, which an event loop may want.
    */
-  boolean punch(long position, long length) throws IOException {
-    try {
-      if (!file.punch(position, length)) {
-        return false;
-      }
-    } catch (IOException e) {
-      if (isUnsynced(position) && !disk.hasSyncFailed()) {
+  void checkForFailedWriteback(long position, IOException failure) {
+    if (isUnsynced(position) && !disk.hasSyncFailed() && !DiskSpace.isOutOfSpace(failure)) {
+      try {
         sync();
+      } catch (IOException e) {
+        failure.addSuppressed(e);
       }
-      throw e;
     }
-    noteUnsynced(position);
-    return true;
   }
 
   /** Whether a span has no data. */
