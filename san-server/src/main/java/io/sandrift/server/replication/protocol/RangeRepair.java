@@ -152,6 +152,7 @@ final class RangeRepair {
     private final Runnable then;
     private final Iterator<SecondaryLink> members =
         List.copyOf(primaryRole.membership().members()).iterator();
+    private final Set<SecondaryLink> askedMembers = new HashSet<>();
     private final Iterator<ServerId> replicas = replica.entry().replicas().iterator();
     private final Set<ServerId> unanswered = new HashSet<>(replica.entry().replicas());
     private final List<Answer.Salvaged> ofMembers = new ArrayList<>();
@@ -178,6 +179,7 @@ final class RangeRepair {
       while (needsMoreSectors() && members.hasNext()) {
         SecondaryLink member = members.next();
         if (member.isUpToDate()) {
+          askedMembers.add(member);
           ask(member, answer -> memberAnswered(member.server, answer));
           return;
         }
@@ -285,15 +287,26 @@ final class RangeRepair {
           .markAll(
               grain,
               isDurable -> {
-                if (isDurable && !primaryRole.isOver()) {
-                  primaryRole.copyAgain(part);
-                  write();
-                } else {
+                if (!isDurable || primaryRole.isOver()) {
                   outcome = RequestOutcome.BUSY;
                   unread.add(replica.self());
                   then.run();
+                } else if (hasMemberJoined()) {
+                  salvagePart(part, view, true, then);
+                } else {
+                  primaryRole.copyAgain(part);
+                  write();
                 }
               });
+    }
+
+    /**
+     * Whether a replica has become in sync during this search. No resync would replace its block
+     * any more, so the search must begin again, and ask it first.
+     */
+    private boolean hasMemberJoined() {
+      return primaryRole.membership().members().stream()
+          .anyMatch(member -> member.isCounted() && !askedMembers.contains(member));
     }
 
     private void write() {

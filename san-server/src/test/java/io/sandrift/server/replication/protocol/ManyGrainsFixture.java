@@ -21,7 +21,7 @@ final class ManyGrainsFixture {
   static final int GRAINS = 64;
   private static final PartitionId PARTITION = new PartitionId(new VolumeId(new UUID(1, 2)), 0);
 
-  final SimulatedWorld world = new SimulatedWorld(0, true);
+  final SimulatedWorld world;
   final SimulatedServer a;
   final SimulatedServer b;
 
@@ -36,6 +36,11 @@ final class ManyGrainsFixture {
   }
 
   ManyGrainsFixture(int servers, SafetyRule.Book rules) {
+    this(servers, rules, 0);
+  }
+
+  ManyGrainsFixture(int servers, SafetyRule.Book rules, long seed) {
+    world = new SimulatedWorld(seed, true);
     world.trouble = 0;
     for (int i = 0; i < servers; i++) {
       world.servers().add(new SimulatedServer(world, "server-" + i, 1.2 - 0.1 * i, true, rules));

@@ -2,6 +2,8 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,9 +65,37 @@ class RotAfterPowerCutTest {
     assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(GRAIN) == 2);
   }
 
-  /** The grain is durable, and still marked. */
+  /** The cut has met a write, so each copy has either version, verified or not. */
+  @Test
+  void threeCopiesEndEqualWhicheverResyncIsFaster() {
+    Seeds.each(
+        500,
+        seed -> {
+          ManyGrainsFixture copies = flushed(new ManyGrainsFixture(3, SafetyRule.Book.ALL, seed));
+          List<SimulatedServer> servers = copies.world.servers();
+          servers.forEach(SimulatedServer::cutPower);
+          for (SimulatedServer server : servers) {
+            copies.disk(server).falsify(GRAIN, copies.world.happens(0.5) ? 1 : 2);
+            copies.disk(server).doubted.set(GRAIN, copies.world.happens(0.4));
+          }
+          copies.world.slowness = 0.2;
+
+          servers.forEach(SimulatedServer::start);
+          copies.pass(10);
+          copies.awaitAllInSync();
+
+          assertThat(servers)
+              .map(server -> copies.disk(server).value(GRAIN))
+              .containsOnly(copies.disk(copies.a).value(GRAIN));
+        });
+  }
+
   private static ManyGrainsFixture flushed(int servers) {
-    ManyGrainsFixture copies = new ManyGrainsFixture(servers);
+    return flushed(new ManyGrainsFixture(servers));
+  }
+
+  /** The grain is durable, and still marked. */
+  private static ManyGrainsFixture flushed(ManyGrainsFixture copies) {
     copies.fill(GRAIN, GRAIN + 1, 1);
     copies.world.servers().forEach(server -> copies.disk(server).writeBack(GRAIN));
     return copies;
