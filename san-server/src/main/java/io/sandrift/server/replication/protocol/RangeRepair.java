@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repairs a damaged range in all replicas, while the primary holds its lock. Grain by grain, it
@@ -148,11 +149,11 @@ final class RangeRepair {
   private final class SectorSearch {
     private final Range part;
     private final long view;
-    private final int flawedHere;
+    private final SalvagedRange own;
     private final Runnable then;
     private final Iterator<SecondaryLink> members =
         List.copyOf(primaryRole.membership().members()).iterator();
-    private final Set<SecondaryLink> askedMembers = new HashSet<>();
+    private final List<SecondaryLink> countedAtStart = countedMembers();
     private final Iterator<ServerId> replicas = replica.entry().replicas().iterator();
     private final Set<ServerId> unanswered = new HashSet<>(replica.entry().replicas());
     private final List<Answer.Salvaged> ofMembers = new ArrayList<>();
@@ -162,10 +163,13 @@ final class RangeRepair {
     /** Whether an out-of-sync replica has supplied its version of an unverified block. */
     private boolean hasOtherVersion;
 
+    /** What the search before this one has found. It fills the gaps that the members leave. */
+    private @Nullable SalvagedRange earlier;
+
     SectorSearch(Range part, long view, SalvagedRange own, Runnable then) {
       this.part = part;
       this.view = view;
-      this.flawedHere = own.flawedSectors();
+      this.own = own;
       this.then = then;
       this.soFar = own;
       unanswered.remove(replica.self());
@@ -179,11 +183,14 @@ final class RangeRepair {
       while (needsMoreSectors() && members.hasNext()) {
         SecondaryLink member = members.next();
         if (member.isUpToDate()) {
-          askedMembers.add(member);
           ask(member, answer -> memberAnswered(member.server, answer));
           return;
         }
         haveMembersAnswered &= !member.isCounted();
+      }
+      if (earlier != null && haveMembersAnswered) {
+        soFar = soFar.with(earlier);
+        hasOtherVersion = true;
       }
       askOldCopies();
     }
@@ -263,7 +270,7 @@ final class RangeRepair {
           outcome = haveMembersAnswered ? RequestOutcome.FAILED : RequestOutcome.BUSY;
         }
       }
-      boolean isBetter = soFar.flawedSectors() < flawedHere;
+      boolean isBetter = soFar.flawedSectors() < own.flawedSectors();
       hasFound |= isBetter;
       if (hasOtherVersion && replica.entry().replicas().size() > 2) {
         markAndWrite();
@@ -291,22 +298,27 @@ final class RangeRepair {
                   outcome = RequestOutcome.BUSY;
                   unread.add(replica.self());
                   then.run();
-                } else if (hasMemberJoined()) {
-                  salvagePart(part, view, true, then);
-                } else {
+                } else if (countedAtStart.containsAll(countedMembers())) {
                   primaryRole.copyAgain(part);
                   write();
+                } else {
+                  searchAgain();
                 }
               });
     }
 
     /**
-     * Whether a replica has become in sync during this search. No resync would replace its block
-     * any more, so the search must begin again, and ask it first.
+     * A replica has become in sync during this search. No resync would replace its verified blocks
+     * any more, so those must win.
      */
-    private boolean hasMemberJoined() {
-      return primaryRole.membership().members().stream()
-          .anyMatch(member -> member.isCounted() && !askedMembers.contains(member));
+    private void searchAgain() {
+      SectorSearch next = new SectorSearch(part, view, own, then);
+      next.earlier = soFar;
+      next.askMembers();
+    }
+
+    private List<SecondaryLink> countedMembers() {
+      return primaryRole.membership().members().stream().filter(SecondaryLink::isCounted).toList();
     }
 
     private void write() {
