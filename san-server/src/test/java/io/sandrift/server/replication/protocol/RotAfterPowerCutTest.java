@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.Seeds;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,33 @@ class RotAfterPowerCutTest {
           assertThat(servers)
               .map(server -> copies.disk(server).value(GRAIN))
               .containsOnly(copies.disk(copies.a).value(GRAIN));
+        });
+  }
+
+  /** The repair searches again if the second copy gets in sync meanwhile. */
+  @Test
+  void aVersionThatVerifiesWinsThoughItsCopyAnswersOnlyOnce() {
+    Seeds.each(
+        100,
+        seed -> {
+          ManyGrainsFixture copies = flushed(new ManyGrainsFixture(3, SafetyRule.Book.ALL, seed));
+          List<SimulatedServer> servers = copies.world.servers();
+          servers.forEach(SimulatedServer::cutPower);
+          doubt(copies, copies.a, ROT);
+          doubt(copies, copies.b, ROT);
+          AtomicInteger requests = new AtomicInteger();
+          copies.world.swallows =
+              (to, message) ->
+                  to == servers.get(2)
+                      && message instanceof Message.AskSalvage
+                      && requests.incrementAndGet() > 1;
+          copies.world.slowness = 0.2;
+
+          servers.forEach(SimulatedServer::start);
+          copies.pass(10);
+          copies.awaitAllInSync();
+
+          assertThat(servers).map(server -> copies.disk(server).value(GRAIN)).containsOnly(1);
         });
   }
 
