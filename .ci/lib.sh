@@ -3,7 +3,7 @@
 
 logs=target/ci
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/sandrift
-previous_release=7519d72d711fbf53b183f3fd6bd3ea3966b17309 # 0.7.0
+previous_release=d892db60ac70acbff4a4b9e0d4ebe04a6ad219bf # 0.8.0
 failed_seeds=load-monitor/src/test/resources/failed-seeds.txt
 
 refuse() { # MESSAGE

@@ -60,10 +60,16 @@ public final class RunningServer implements AutoCloseable {
   /** As {@link #start}, with three servers and real sensors; the portal is their group portal. */
   public static RunningServer startThree(Path dataDirectory, String... moreArguments)
       throws Exception {
+    return startThreeWith(measuring(), dataDirectory, moreArguments);
+  }
+
+  /** The same with other options of Java, among them the class path. */
+  public static RunningServer startThreeWith(
+      List<String> jvm, Path dataDirectory, String... moreArguments) throws Exception {
     List<String> arguments =
         new ArrayList<>(List.of("demo", "--portal", "127.0.0.1:0", "--admin", "127.0.0.1:0"));
     arguments.addAll(List.of(moreArguments));
-    return launch(measuring(), dataDirectory, arguments);
+    return launch(jvm, dataDirectory, arguments);
   }
 
   /** The options of Java for a server with real {@link LoadSensorOptions}. */
@@ -200,8 +206,10 @@ public final class RunningServer implements AutoCloseable {
     }
   }
 
-  /** Ends the process at once, as {@code kill -9} does. */
+  /** Ends the process at once, as {@code kill -9} does, and likewise the servers of a demo. */
   public void kill() throws InterruptedException {
+    List<ProcessHandle> servers = process.descendants().toList();
+    servers.forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
     if (!process.waitFor(20, TimeUnit.SECONDS)) {
       throw new AssertionError("process " + process.pid() + " survived SIGKILL");

@@ -60,10 +60,6 @@ class MirrorUpgradeIT {
     String token = previous(east, "mirror token").lines().findFirst().orElseThrow();
     previous(west, "mirror pair east " + token + " --as west");
     previous(east, "mirror create shop db --to west --every 10s");
-    assertThat(west.get(west.server(1), "/v1/mirrors/shop"))
-        .as("the answer of the previous release")
-        .contains("lagSeconds")
-        .doesNotContain("keepSeconds");
   }
 
   @AfterEach
@@ -90,33 +86,15 @@ class MirrorUpgradeIT {
   }
 
   @Test
-  void thePreviousCommandReadsANewCauseAndFailsOver() throws Exception {
+  void thePreviousCommandFailsOverAtAnUpgradedStandby() throws Exception {
     restart(west, ClassArchive.options());
     east.server(1).kill();
     west.awaitOutput("mirror status", "unreachable", Sandrift.DEADLINE);
 
-    assertThat(previous(west, "mirror status")).contains("behind", "promote shop --force");
+    assertThat(previous(west, "mirror status")).contains("promote shop --force");
     previous(west, "mirror promote shop --force --yes");
 
     volume(west).assertHolds(1, 0, MIB);
-  }
-
-  @Test
-  void anUpgradedStandbySavesTheLastStateOfAVolumeThatLeftBeforeTheUpgrade() throws Exception {
-    volume(east).write(2, 0, MIB);
-    previous(west, "mirror sync shop");
-    previous(east, "volume delete db --yes");
-    previous(west, "mirror sync shop");
-
-    restart(west, ClassArchive.options());
-
-    west.awaitOutput("mirror status", "depleted", Sandrift.DEADLINE);
-    current(west, "mirror promote shop --force --yes");
-    String snapshots = Sandrift.runHere(west.liveAdmin(), 0, "snapshot list db");
-    current(
-        west,
-        "volume create last --from " + snapshots.replaceAll("(?s).*(db:last-state-\\S+).*", "$1"));
-    new TestVolume(west.server(1).url("last")).assertHolds(2, 0, MIB);
   }
 
   @Test
@@ -169,22 +147,6 @@ class MirrorUpgradeIT {
     assertThat(new TestVolume(west.server(1).url("busy")).read(0, 16 * MIB)).isEqualTo(content);
   }
 
-  @Test
-  void aDemotionThatWasTooLargeForThePreviousReleaseEndsAfterTheUpgrade() throws Exception {
-    mirrorOldVolumes(500);
-    new TestVolume(east.server(1).url("old-0")).write(2, 0, MIB);
-    assertThat(
-            Sandrift.run("mirror", "demote", "old", "--force", "--admin", east.liveAdmin())
-                .output())
-        .contains("ZooKeeper accepts");
-
-    restart(east, ClassArchive.options());
-
-    east.awaitOutput("mirror status", "old .*demoted", Sandrift.DEADLINE);
-    current(west, "mirror promote old");
-    new TestVolume(west.server(1).url("old-0")).assertHolds(2, 0, MIB);
-  }
-
   /** Creates the mirror "old" of 20 volumes that have so many snapshots each, and of others. */
   private void mirrorOldVolumes(int snapshots, String... others) throws Exception {
     List<String> old = IntStream.range(0, 20).mapToObj(i -> "old-" + i).toList();
@@ -194,28 +156,6 @@ class MirrorUpgradeIT {
     String all = Stream.concat(old.stream(), Stream.of(others)).collect(Collectors.joining(" "));
     previous(east, "mirror create old " + all + " --to west --every 10s");
     OldSnapshots.add(east, old, snapshots);
-  }
-
-  @Test
-  void aSiteOfThePreviousReleaseIsPairedAgainAfterAllServersWereReplaced() throws Exception {
-    restart(east, ClassArchive.options());
-    east.join("server-2");
-    assertThat(Sandrift.runHere(east.liveAdmin(), 0, "server remove server-1"))
-        .contains("Warning: paired site 'west'", "mirror pair east TOKEN --as west --replace");
-    east.server(1).stop();
-
-    String token =
-        Sandrift.runHere(east.liveAdmin(), 0, "mirror token --replace west")
-            .lines()
-            .findFirst()
-            .orElseThrow();
-    previous(west, "mirror pair east " + token + " --as west --replace");
-
-    new TestVolume(east.server(2).url("db")).write(2, 0, MIB);
-    west.awaitOutput("mirror status", "shop +\\w+ +\\w+ +ok", Sandrift.DEADLINE);
-    current(east, "mirror demote shop --force");
-    previous(west, "mirror promote shop");
-    volume(west).assertHolds(2, 0, MIB);
   }
 
   private static void switchOver(RunningCluster from, RunningCluster to) throws Exception {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A server of the previous release and one of this version, side by side and through the upgrade.
  * {@code SANDRIFT_PREVIOUS} is the class path of that release, such as {@code
- * /opt/sandrift-0.7.0/lib/*}; without it there is nothing to test.
+ * /opt/sandrift-0.8.0/lib/*}; without it there is nothing to test.
  */
 @EnabledIfEnvironmentVariable(named = "SANDRIFT_PREVIOUS", matches = ".+")
 @Tag("S12")

@@ -100,7 +100,6 @@ public final class MirrorCommands {
       Optional<List<Volume>> volumes,
       OptionalLong keepSeconds) {
     Mirror seen = records.named(name);
-    keepSeconds.ifPresent(any -> site.requireUpgraded());
     if (intervalSeconds.isPresent() || volumes.isPresent()) {
       require(seen, MirrorRole.ACTIVE, "changed");
     }

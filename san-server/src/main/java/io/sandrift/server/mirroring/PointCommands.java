@@ -81,7 +81,6 @@ public final class PointCommands {
    * @param volumes empty for all that are held, and for the held points
    */
   public Mirror release(String name, List<Volume> volumes) {
-    site.requireUpgraded();
     Mirror mirror = records.named(name);
     for (Volume volume : volumes) {
       if (!mirror.hasDeparted(volume.id())) {

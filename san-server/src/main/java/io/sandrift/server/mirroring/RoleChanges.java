@@ -213,9 +213,6 @@ public final class RoleChanges {
    */
   public Mirror force(String name, String point, boolean acceptsLoss) {
     Mirror seen = records.named(name);
-    if (!point.isEmpty()) {
-      site.requireUpgraded();
-    }
     if (!point.isEmpty() && !seen.is(MirrorRole.STANDBY) && !point.equals(seen.newestPointName())) {
       throw MirrorException.refused(
           "mirror '%s' is %s here, and only a standby opens a chosen point; stop the hosts, and return each volume to it with 'sandrift snapshot rollback VOLUME:POINT'",

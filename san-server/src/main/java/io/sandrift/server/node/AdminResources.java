@@ -250,12 +250,7 @@ final class AdminResources {
             volumes.access().imports()::requireManageable);
     CompressionResource compression =
         new CompressionResource(
-            catalog,
-            volumes.upkeep().compression(),
-            status,
-            cluster.membership()::members,
-            peerRequests,
-            link);
+            catalog, volumes.upkeep().compression(), status, peerRequests, link);
     return List.of(
         access,
         compression,
@@ -466,7 +461,7 @@ final class AdminResources {
         new CatalogRecoveryResource(new CheckWaiver(volumes.data().guard(), cluster::servers)),
         new ServerResource(status),
         new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
-        new DiskKeyResource(DiskKeyStatus.of(storage, cluster, volumes, distribution)::read, link),
+        new DiskKeyResource(DiskKeyStatus.of(storage, volumes, distribution)::read, link),
         new ZonesResource(cluster.zones(), jobs.queries().zones(), this::freeBytes, link),
         jobs.scrub().resource(status, peerRequests),
         disks,
@@ -502,7 +497,6 @@ final class AdminResources {
         .access()
         .sso()
         .resources(
-            status::members,
             () -> HostTokenMaker.allAdminUrls(settings, status.members().stream()),
             link,
             jobs.audit().trail());

@@ -2,13 +2,11 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.node.member.DiskKeyRotation;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.volume.api.OpenEnum;
@@ -37,24 +35,17 @@ import org.apache.curator.framework.CuratorFramework;
 record DiskKeyStatus(
     CuratorFramework zookeeper,
     Supplier<Map<String, DiskList>> disks,
-    Predicate<ServerId> isRemoved,
-    Supplier<Collection<Member>> members) {
+    Predicate<ServerId> isRemoved) {
 
-  static DiskKeyStatus of(
-      StorageStage storage, ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
+  static DiskKeyStatus of(StorageStage storage, VolumeStage volumes, Distribution distribution) {
     return new DiskKeyStatus(
         storage.zookeeper(),
         volumes.data().disks().service()::ofAllServers,
-        distribution::isRemoved,
-        cluster.membership()::members);
+        distribution::isRemoved);
   }
 
   DiskKeyView read() {
     DiskKeys keys = DiskKeys.read(zookeeper);
-    List<String> older =
-        Feature.DISK_KEY_ROTATION.lackingAmong(members.get()).stream()
-            .map(ServerId::value)
-            .toList();
     DiskKeyRotation rotation = keys.rotation();
     if (rotation == null) {
       boolean hasKey = !keys.keys().isEmpty();
@@ -63,15 +54,14 @@ record DiskKeyStatus(
           hasKey ? "the disk key has never been changed" : "this cluster stores no disk key",
           null,
           null,
-          List.of(),
-          older);
+          List.of());
     }
     List<Machine> machines =
         new RosterZnodes(zookeeper)
             .read()
             .map(state -> state.roster().machines())
             .orElse(List.of());
-    return view(rotation, encryptedDisks(machines, disks.get(), isRemoved), older);
+    return view(rotation, encryptedDisks(machines, disks.get(), isRemoved));
   }
 
   Optional<Finding> finding() {
@@ -105,8 +95,7 @@ record DiskKeyStatus(
     return servers;
   }
 
-  static DiskKeyView view(
-      DiskKeyRotation rotation, SortedMap<String, List<String>> encrypted, List<String> older) {
+  static DiskKeyView view(DiskKeyRotation rotation, SortedMap<String, List<String>> encrypted) {
     List<String> waiting = rotation.waitingAmong(encrypted.keySet());
     List<Server> servers = new ArrayList<>();
     encrypted.forEach(
@@ -135,6 +124,6 @@ record DiskKeyStatus(
       summary = "the disk key has been changed, and the old key is retired";
     }
     return new DiskKeyView(
-        OpenEnum.of(state), summary, rotation.startedAt(), rotation.finishedAt(), servers, older);
+        OpenEnum.of(state), summary, rotation.startedAt(), rotation.finishedAt(), servers);
   }
 }

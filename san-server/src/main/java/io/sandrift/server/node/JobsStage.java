@@ -68,7 +68,7 @@ record JobsStage(
                 cluster,
                 distribution,
                 queries.redundancies(),
-                DiskKeyStatus.of(storage, cluster, volumes, distribution),
+                DiskKeyStatus.of(storage, volumes, distribution),
                 clock));
     machine.start(volumes.data().load().measurements());
 

@@ -84,8 +84,7 @@ record VolumeMaintenance(
 
     CopyComparer comparer =
         parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog));
-    CompressionPolicies policies =
-        new CompressionPolicies(storage.catalogCache()::volumesOf, cluster.membership()::members);
+    CompressionPolicies policies = new CompressionPolicies(storage.catalogCache()::volumesOf);
     DiskCompression compression =
         new DiskCompression(storage.self(), disks.service(), disks.open(), policies::of);
     compression.start(settings.get(ServerSettings.STORE_COLD_AFTER));

@@ -74,7 +74,6 @@ class DiskKeyStatusTest {
   private static DiskKeyView view(Map<String, Set<String>> reports, Instant finishedAt) {
     return DiskKeyStatus.view(
         new DiskKeyRotation(1, "new", Instant.EPOCH, true, finishedAt, Set.of(), reports),
-        ENCRYPTED,
-        List.of());
+        ENCRYPTED);
   }
 }

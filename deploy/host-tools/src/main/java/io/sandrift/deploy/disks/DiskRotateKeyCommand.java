@@ -124,10 +124,7 @@ final class DiskRotateKeyCommand implements Runnable {
         !keepsAuthority && !RevokedMachines.includeAllFormer(client, ensemble.roster());
     Optional<String> obstacle =
         new KeyRotationCheck(
-                ensemble,
-                status(server).olderServers(),
-                KeyRotation.table(client).read(KeyRotation.KEY).isPresent(),
-                trustsFormer)
+                ensemble, KeyRotation.table(client).read(KeyRotation.KEY).isPresent(), trustsFormer)
             .obstacle();
     if (obstacle.isPresent()) {
       throw new CommandFailure(ExitCode.CONFLICT, "no key was made: " + obstacle.get());

@@ -4,25 +4,18 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.volume.text.Words;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
  * Decides whether the cluster may make a new disk key. A stolen machine must be unable to read that
- * key, and every machine must run a release that can retire the old one.
+ * key.
  *
- * @param olderServers the running servers of an older release
  * @param isAuthorityChanging whether {@code cluster rotate-keys} is unfinished
  * @param trustsFormerMachine whether a machine that has left still has a valid certificate
  */
 record KeyRotationCheck(
-    EnsembleState ensemble,
-    List<String> olderServers,
-    boolean isAuthorityChanging,
-    boolean trustsFormerMachine) {
+    EnsembleState ensemble, boolean isAuthorityChanging, boolean trustsFormerMachine) {
 
   /** Returns why no key may be made now, and what to do. */
   Optional<String> obstacle() {
@@ -31,16 +24,6 @@ record KeyRotationCheck(
       return Optional.of(
           "all machines must run, and %s doesn't, or is leaving; start it. If it is stolen, run 'sandrift server remove' and 'sandrift cluster rotate-keys' first"
               .formatted(Words.listed(down)));
-    }
-    Set<String> older = new TreeSet<>(olderServers);
-    older.addAll(
-        names(
-            each ->
-                !Objects.requireNonNull(ensemble.running().get(each.number())).retiresDiskKeys()));
-    if (!older.isEmpty()) {
-      return Optional.of(
-          "the release on %s can't change the disk key; upgrade it, and run 'sandrift server restart' there"
-              .formatted(Words.listed(older)));
     }
     if (isAuthorityChanging) {
       return Optional.of(

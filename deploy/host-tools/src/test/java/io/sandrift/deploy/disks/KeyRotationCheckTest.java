@@ -6,9 +6,6 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.Roster;
-import io.sandrift.load.json.Json;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,41 +18,22 @@ class KeyRotationCheckTest {
 
   @Test
   void aHealthyClusterMayMakeAKey() {
-    assertThat(new KeyRotationCheck(HEALTHY, List.of(), false, false).obstacle()).isEmpty();
+    assertThat(new KeyRotationCheck(HEALTHY, false, false).obstacle()).isEmpty();
   }
 
   @Test
   void aMachineThatIsDownMayBeTheStolenOne() {
-    assertThat(obstacle(ensemble(Map.of(1, UP)), List.of(), false, false)).contains("w doesn't");
-  }
-
-  @Test
-  void aServerOfThePreviousReleaseIsRefused() {
-    assertThat(obstacle(HEALTHY, List.of("a"), false, false)).contains("the release on a");
-  }
-
-  @Test
-  void aWitnessOfThePreviousReleaseIsRefused() throws IOException {
-    String released =
-        "{\"leader\":false,\"certificateEndMillis\":0,\"keyStep\":\"\",\"catchingUp\":{}}";
-    MemberStatus older =
-        Json.read(released.getBytes(StandardCharsets.US_ASCII), MemberStatus.class);
-
-    assertThat(obstacle(ensemble(Map.of(1, UP, 2, older)), List.of(), false, false))
-        .contains("the release on w");
+    assertThat(obstacle(ensemble(Map.of(1, UP)), false, false)).contains("w doesn't");
   }
 
   @Test
   void theAuthorityMustBeReplacedAfterAMachineHasLeft() {
-    assertThat(obstacle(HEALTHY, List.of(), false, true))
-        .contains("run 'sandrift cluster rotate-keys'");
-    assertThat(obstacle(HEALTHY, List.of(), true, false))
-        .contains("finish 'sandrift cluster rotate-keys'");
+    assertThat(obstacle(HEALTHY, false, true)).contains("run 'sandrift cluster rotate-keys'");
+    assertThat(obstacle(HEALTHY, true, false)).contains("finish 'sandrift cluster rotate-keys'");
   }
 
-  private static String obstacle(
-      EnsembleState ensemble, List<String> older, boolean isChanging, boolean trustsFormer) {
-    return new KeyRotationCheck(ensemble, older, isChanging, trustsFormer).obstacle().orElseThrow();
+  private static String obstacle(EnsembleState ensemble, boolean isChanging, boolean trustsFormer) {
+    return new KeyRotationCheck(ensemble, isChanging, trustsFormer).obstacle().orElseThrow();
   }
 
   private static EnsembleState ensemble(Map<Integer, MemberStatus> running) {

@@ -42,9 +42,6 @@ public final class AuditStatusResource implements AdminResource {
     }
     AuditCopyView wanted = new AuditCopyView(body.bool("enabled", false));
     zookeeper.require();
-    if (wanted.enabled()) {
-      status.requireUpgraded();
-    }
     AuditCopyView before = new AuditCopyView(copy.isEnabled());
     copy.set(wanted.enabled());
     exchange.changed(AnswerJson.write(before), AnswerJson.write(wanted));

@@ -77,9 +77,6 @@ public final class ChannelsResource implements AdminResource {
   private void add(Exchange exchange) {
     Channel channel = ChannelRequest.read(exchange, notifications.sender(), clock.instant());
     zookeeper.require();
-    if (channel.kind().isForAudit()) {
-      audit.requireUpgraded();
-    }
     if (notifications.tables().channels().size() >= ChannelSender.MAX_CHANNELS) {
       throw new Problem(
           409, "a cluster has at most " + ChannelSender.MAX_CHANNELS + " channels; remove one");

@@ -1,14 +1,9 @@
 package io.sandrift.server.admin.query;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.monitoring.audit.forward.AuditForwarding;
 import io.sandrift.volume.api.AnswerJson;
-import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.audit.AuditStatusView;
-import io.sandrift.volume.text.Words;
-import java.util.List;
 
 /**
  * Asks the running servers how far they have forwarded and copied their audit logs. Safe for all
@@ -34,28 +29,6 @@ public final class AuditStatusQuery {
     return new AuditStatusView(
         forwarding.copySetting().isEnabled(),
         replies.views(AuditStatusView.Server.class),
-        replies.missingServers().stream().map(this::explained).toList());
-  }
-
-  private MissingServer explained(MissingServer missing) {
-    String server = missing.server();
-    return forwarding.olderServers().contains(new ServerId(server))
-        ? new MissingServer(
-            server, "server " + server + " is too old to forward or copy its audit log; upgrade it")
-        : missing;
-  }
-
-  /**
-   * @throws Problem 409 if a running server would neither forward nor copy its audit log
-   */
-  public void requireUpgraded() {
-    List<ServerId> older = forwarding.olderServers();
-    if (!older.isEmpty()) {
-      throw new Problem(
-          409,
-          "servers of version 0.7 can't forward or copy their audit log; upgrade "
-              + Words.listed(older)
-              + " first");
-    }
+        replies.missingServers());
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.sso;
 
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.CheckedClock;
 import io.sandrift.load.task.Worker;
@@ -66,17 +65,13 @@ public final class SingleSignOn implements AutoCloseable {
   }
 
   /**
-   * @param members the running servers
    * @param adminUrls the addresses of the cluster's admin API
    */
   public List<AdminResource> resources(
-      Supplier<List<Member>> members,
-      Supplier<List<String>> adminUrls,
-      ZooKeeperStatus zookeeper,
-      AuditTrail audit) {
+      Supplier<List<String>> adminUrls, ZooKeeperStatus zookeeper, AuditTrail audit) {
     SignInFlows flows = new SignInFlows(tables, this::provider, cipher, clock);
     return List.of(
-        new SsoResource(this, tables, cipher, members, adminUrls, zookeeper),
+        new SsoResource(this, tables, cipher, adminUrls, zookeeper),
         new LoginResource(flows, tables, zookeeper, audit, self, clock));
   }
 

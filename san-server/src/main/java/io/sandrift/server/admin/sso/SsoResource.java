@@ -3,8 +3,6 @@ package io.sandrift.server.admin.sso;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.Member;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -14,13 +12,11 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.iscsi.access.SecretCipher;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.sso.SignInList;
 import io.sandrift.volume.api.sso.SsoView;
 import io.sandrift.volume.listing.Order;
 import io.sandrift.volume.listing.Slice;
-import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -32,7 +28,6 @@ final class SsoResource implements AdminResource {
   private final SingleSignOn sso;
   private final SsoTables tables;
   private final SecretCipher cipher;
-  private final Supplier<List<Member>> members;
   private final Supplier<List<String>> adminUrls;
   private final ZooKeeperStatus zookeeper;
 
@@ -40,13 +35,11 @@ final class SsoResource implements AdminResource {
       SingleSignOn sso,
       SsoTables tables,
       SecretCipher cipher,
-      Supplier<List<Member>> members,
       Supplier<List<String>> adminUrls,
       ZooKeeperStatus zookeeper) {
     this.sso = sso;
     this.tables = tables;
     this.cipher = cipher;
-    this.members = members;
     this.adminUrls = adminUrls;
     this.zookeeper = zookeeper;
   }
@@ -65,7 +58,6 @@ final class SsoResource implements AdminResource {
   private void set(Exchange exchange) {
     RequestBody body = SettingsRequest.bodyOf(exchange);
     zookeeper.require();
-    requireUpgraded();
     SettingsRequest request = new SettingsRequest(body, cipher, adminUrls.get());
     Optional<SsoSettings> before = tables.readSettings();
     SsoSettings wanted = request.applyTo(before);
@@ -80,17 +72,6 @@ final class SsoResource implements AdminResource {
 
   private static boolean isSameProvider(SsoSettings.Client one, SsoSettings.Client other) {
     return one.issuer().equals(other.issuer()) && one.authority().equals(other.authority());
-  }
-
-  private void requireUpgraded() {
-    List<ServerId> older = Feature.SINGLE_SIGN_ON.lackingAmong(members.get());
-    if (!older.isEmpty()) {
-      throw new Problem(
-          409,
-          "upgrade-needed",
-          "servers of version 0.7 have no single sign-on; upgrade %s first"
-              .formatted(Words.listed(older)));
-    }
   }
 
   private void switchOff(Exchange exchange) {

@@ -2,7 +2,6 @@ package io.sandrift.server.admin.volumes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -14,7 +13,6 @@ import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.disks.DiskCompression;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.store.CompressionEstimate;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.volumes.CompressionEstimateView;
@@ -31,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * Serves {@code /v1/volumes/{name}/compression-estimate}, and checks that the servers can follow a
@@ -44,7 +41,6 @@ public final class CompressionResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final ServerStatus status;
-  private final Supplier<List<Member>> members;
   private final PeerQueries peers;
   private final ZooKeeperStatus coordination;
 
@@ -56,12 +52,10 @@ public final class CompressionResource implements AdminResource {
       VolumeCatalog catalog,
       DiskCompression disks,
       ServerStatus status,
-      Supplier<List<Member>> members,
       PeerQueries peers,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.status = status;
-    this.members = members;
     this.peers = peers;
     this.coordination = coordination;
     peers.serve(ESTIMATE, (from, question) -> estimateHere(disks, lineage(question)));
@@ -122,26 +116,14 @@ public final class CompressionResource implements AdminResource {
   }
 
   /**
-   * Refuses to switch compression on while an older server runs, or off if a disk lacks the space.
+   * Refuses to switch compression off if a disk lacks the space.
    *
    * @throws Problem 409
    */
   public void requireChangeable(Volume before, Volume after) {
     CompressionMode wanted = CompressionMode.of(after.live());
-    if (wanted == CompressionMode.of(before.live())) {
-      return;
-    }
-    if (wanted == CompressionMode.OFF) {
+    if (wanted == CompressionMode.OFF && wanted != CompressionMode.of(before.live())) {
       requireSpace(before);
-      return;
-    }
-    List<ServerId> older = Feature.COMPRESSION.lackingAmong(members.get());
-    if (!older.isEmpty()) {
-      throw new Problem(
-          409,
-          "upgrade-needed",
-          "servers of version 0.7 have no compression; upgrade %s first"
-              .formatted(Words.listed(older)));
     }
   }
 

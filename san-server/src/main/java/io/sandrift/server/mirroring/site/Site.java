@@ -14,7 +14,6 @@ import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -25,7 +24,6 @@ import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
-import io.sandrift.volume.text.Words;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -141,14 +139,5 @@ public record Site(
                 servers.containsKey(id)
                     && Objects.requireNonNull(servers.get(id)).fullness().isAbove(level))
         .findFirst();
-  }
-
-  /** A server of 0.7 would drop what it doesn't know from a mirror's record. */
-  public void requireUpgraded() {
-    List<ServerId> older = Feature.MIRROR_RETENTION.lackingAmong(membership.members());
-    if (!older.isEmpty()) {
-      throw MirrorException.refused(
-          "servers of version 0.7 can't do this; upgrade %s first", Words.listed(older));
-    }
   }
 }

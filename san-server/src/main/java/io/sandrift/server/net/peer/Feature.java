@@ -15,24 +15,7 @@ import java.util.stream.Stream;
  * server then speaks and announces that version.
  */
 public enum Feature {
-  /** A server keeps a mirror's recovery points for the chosen time, and honours their holds. */
-  MIRROR_RETENTION(9),
-
-  /** A server accepts the tokens of single sign-on, and saves its settings with the catalog. */
-  SINGLE_SIGN_ON(10),
-
-  /** A server forwards its audit log to channels, and keeps a copy of another server's. */
-  AUDIT_FORWARDING(10),
-
-  /** A server reports the progress of a rotation of the disk key, and raises its alert. */
-  DISK_KEY_ROTATION(10),
-
-  /** A server compresses cold data, and the copies of them that it receives. */
-  COMPRESSION(10);
-
-  /** Released servers look for these, beside the versions. */
-  private static final List<String> NAMED_ABILITIES =
-      List.of("naa-6", "history-1", "backup-1", "disks", "notify-1");
+  ;
 
   private final int version;
 
@@ -55,13 +38,17 @@ public enum Feature {
 
   /** The abilities that this server announces as a {@link Member}; version 1 is implied. */
   public static Set<String> abilities() {
-    return Stream.concat(
-            IntStream.rangeClosed(2, newestVersion()).mapToObj(PeerVersions::ability),
-            NAMED_ABILITIES.stream())
+    return IntStream.rangeClosed(2, newestVersion())
+        .mapToObj(PeerVersions::ability)
         .collect(Collectors.toSet());
   }
 
+  /**
+   * A release has a version of its own even without a feature. Otherwise a server that has just
+   * been upgraded would take itself for one that has run this release before, and skip its check
+   * for outdated servers.
+   */
   static int newestVersion() {
-    return Stream.of(values()).mapToInt(Feature::version).max().orElse(PeerVersions.OLDEST);
+    return Stream.of(values()).mapToInt(Feature::version).max().orElse(PeerVersions.OLDEST + 1);
   }
 }

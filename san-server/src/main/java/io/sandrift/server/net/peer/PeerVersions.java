@@ -15,9 +15,9 @@ import java.util.List;
 public record PeerVersions(int oldest, int newest) {
 
   /** The newest version of the previous release. Older servers are refused. */
-  static final int OLDEST = 8;
+  static final int OLDEST = 10;
 
-  private static final String PREVIOUS_RELEASE = "0.7";
+  private static final String PREVIOUS_RELEASE = "0.8";
 
   /** The versions that this server speaks. */
   public static final PeerVersions OURS = new PeerVersions(OLDEST, Feature.newestVersion());

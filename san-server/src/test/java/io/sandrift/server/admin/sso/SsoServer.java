@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.admin.cluster.UsersResource;
@@ -20,7 +19,6 @@ import io.sandrift.server.admin.http.connection.RequestLimits;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
-import io.sandrift.server.net.peer.Feature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -35,8 +33,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +72,6 @@ final class SsoServer implements AutoCloseable {
   /** How far this server's clock is ahead. */
   volatile Duration ahead = Duration.ZERO;
 
-  volatile Set<String> abilities = Feature.abilities();
-
   private final MockProvider provider;
   private final ZooKeeperUsers users;
   private final AuditLog audit;
@@ -95,10 +89,7 @@ final class SsoServer implements AutoCloseable {
     List<AdminResource> resources =
         new ArrayList<>(
             sso.resources(
-                () -> List.of(member()),
-                () -> List.of("http://127.0.0.1:8480"),
-                ZooKeeperStatus.ALWAYS,
-                audit.trail()));
+                () -> List.of("http://127.0.0.1:8480"), ZooKeeperStatus.ALWAYS, audit.trail()));
     resources.add(new UsersResource(users, clock));
     resources.add(new Stream());
     server =
@@ -113,20 +104,6 @@ final class SsoServer implements AutoCloseable {
     users.start();
     sso.start();
     server.start();
-  }
-
-  private Member member() {
-    return new Member(
-        new ServerId("beta"),
-        UUID.randomUUID(),
-        List.of("127.0.0.1:3260"),
-        "",
-        "",
-        1,
-        Set.of(),
-        "",
-        Instant.EPOCH,
-        abilities);
   }
 
   /** The settings that fit the mock provider. */

@@ -21,7 +21,6 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -41,13 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The settings of single sign-on, and the checks of the provider that they name. */
 @Tag("long")
 class SsoSettingsTest extends SsoFixture {
-
-  @Test
-  void aClusterWithAnOlderServerRefusesTheSettings() {
-    server.abilities = Set.of("peer-8");
-
-    server.set(server.settings()).assertRefused(409, "upgrade beta first");
-  }
 
   @Test
   void theFirstSettingsNeedAnIssuerAClientAndARole() {

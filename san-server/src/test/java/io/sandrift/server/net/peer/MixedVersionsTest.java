@@ -129,6 +129,6 @@ class MixedVersionsTest {
   void aServerFromBeforeThePreviousReleaseHearsWhatToInstall() throws Exception {
     assertThat(ask(calls(OLDEST - 1, NEXT), "echo"))
         .startsWith("UNREACHABLE: ")
-        .contains("server a runs a release before 0.7", "install 0.7 on every server first");
+        .contains("server a runs a release before 0.8", "install 0.8 on every server first");
   }
 }

@@ -128,7 +128,7 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"6, 8", "8, 8", "1, 99"})
+  @CsvSource({"8, 10", "10, 10", "1, 99"})
   void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest) {
     int used = Math.min(newest, PeerVersions.OURS.newest());
     EmbeddedChannel channel = channel();
@@ -152,11 +152,11 @@ class ServingHandlerTest {
   @Test
   void aPeerFromBeforeThePreviousReleaseIsRefusedWithTheWayToUpgrade() {
     EmbeddedChannel channel = channel();
-    Frames.deliver(channel, new Handshake(PEER, SECRET, new PeerVersions(6, 7)).hello(""));
+    Frames.deliver(channel, new Handshake(PEER, SECRET, new PeerVersions(7, 8)).hello(""));
     assertRefused(
         channel,
-        "server a runs a release before 0.7 (versions 6 to 7 of the peer protocol), which is too"
-            + " old to work with servers after 0.7; install 0.7 on every server first");
+        "server a runs a release before 0.8 (versions 7 to 8 of the peer protocol), which is too"
+            + " old to work with servers after 0.8; install 0.8 on every server first");
   }
 
   @Test

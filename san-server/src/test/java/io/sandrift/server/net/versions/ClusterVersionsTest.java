@@ -8,6 +8,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -44,47 +45,56 @@ class ClusterVersionsTest {
   @Test
   @Tag("gate")
   void aServerDoesNotStartBesideOneFromBeforeThePreviousRelease() throws Exception {
-    register("other", "0.6.0", "peer-7");
+    register("other", "0.7.0", "peer-8");
     ServerId fresh = new ServerId("fresh");
     NodeSettings settings =
         new SettingsReader().flag(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT, "2s").conclude();
 
     assertThatThrownBy(() -> DataIdentity.verify(zookeeper, fresh, new UUID(0, 1), settings))
-        .hasMessageContaining("server other runs release 0.6.0")
-        .hasMessageContaining("install 0.7 on every server first");
+        .hasMessageContaining("server other runs release 0.7.0")
+        .hasMessageContaining("install 0.8 on every server first");
     assertThat(Znodes.children(zookeeper, DeletionMarks.SERVERS)).containsExactly(SELF.value());
   }
 
   @Test
   void thePreviousReleaseIsNoObstacle() throws Exception {
-    register("other", "0.7.0", "peer-8");
+    register("other", "0.8.0", "peer-10");
     assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
   @Test
   void itsOwnFormerProcessIsNoObstacle() throws Exception {
-    register(SELF.value(), "0.6.0", "peer-7");
+    register(SELF.value(), "0.7.0", "peer-8");
     assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
+  }
+
+  @Test
+  void aServerThatLastRanThePreviousReleaseIsChecked() throws Exception {
+    for (int version = 2; version <= PeerVersions.OURS.oldest(); version++) {
+      zookeeper.create().forPath(DeletionMarks.SERVERS + "/" + SELF + "/peer-" + version);
+    }
+    register("other", "0.7.0", "peer-8");
+    assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).hasSize(1);
   }
 
   @Test
   void aStrayOldServerPreventsNoRestart() throws Exception {
     ClusterVersions.note(zookeeper, SELF);
-    register("other", "0.6.0", "peer-7");
+    register("other", "0.7.0", "peer-8");
     assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
   @Test
   void thisServerAnnouncesAndNotesAllThatReleasedServersLookFor() throws Exception {
     List<String> versions =
-        List.of("peer-2", "peer-3", "peer-4", "peer-5", "peer-6", "peer-7", "peer-8");
+        List.of(
+            "peer-2", "peer-3", "peer-4", "peer-5", "peer-6", "peer-7", "peer-8", "peer-9",
+            "peer-10");
     ClusterVersions.note(zookeeper, SELF);
 
     assertThat(Znodes.children(zookeeper, DeletionMarks.SERVERS + "/" + SELF))
         .containsAll(versions);
-    assertThat(Feature.abilities())
-        .containsAll(versions)
-        .contains("naa-6", "history-1", "backup-1", "disks", "notify-1");
+    assertThat(Feature.abilities()).containsAll(versions);
   }
 
   @AfterEach

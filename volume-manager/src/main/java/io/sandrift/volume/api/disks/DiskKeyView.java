@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param startedAt when the latest rotation made its key; null if there was none
  * @param finishedAt when it retired the old key; null until then
  * @param servers all that may have encrypted disks; empty if there was no rotation
- * @param olderServers the running servers whose release can't rotate the key
  */
 @AnswerOf("GET /v1/disk-key")
 public record DiskKeyView(
@@ -23,8 +22,7 @@ public record DiskKeyView(
     String summary,
     @Nullable Instant startedAt,
     @Nullable Instant finishedAt,
-    List<Server> servers,
-    List<String> olderServers) {
+    List<Server> servers) {
 
   public static final String PATH = "/v1/disk-key";
 

@@ -10,7 +10,6 @@ import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.transport.DeliveryException;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -51,8 +50,7 @@ public final class AuditForwarding implements AutoCloseable {
   private static final Duration AFTER_REMOVAL = Duration.ofSeconds(3);
 
   private static final Topic<AuditCopies.Addition, AuditCopies.Kept> COPY =
-      Topic.json("audit.copy", AuditCopies.Addition.class, AuditCopies.Kept.class)
-          .since(Feature.AUDIT_FORWARDING);
+      Topic.json("audit.copy", AuditCopies.Addition.class, AuditCopies.Kept.class);
 
   /** A sender and its thread. */
   private record Running(AuditSender sender, Worker thread) {
@@ -121,11 +119,6 @@ public final class AuditForwarding implements AutoCloseable {
 
   public AuditCopySetting copySetting() {
     return copySetting;
-  }
-
-  /** The running servers that can neither forward nor copy. */
-  public List<ServerId> olderServers() {
-    return Feature.AUDIT_FORWARDING.lackingAmong(membership.members());
   }
 
   /** Doesn't block. */
@@ -203,10 +196,7 @@ public final class AuditForwarding implements AutoCloseable {
   }
 
   private Optional<Member> keeper(Member member) {
-    List<ServerId> older = olderServers();
-    return CopyDestination.choose(
-        member,
-        membership.members().stream().filter(other -> !older.contains(other.id())).toList());
+    return CopyDestination.choose(member, membership.members());
   }
 
   private AuditCopies.Kept copy(ServerId keeper, AuditCopies.Addition addition)
