@@ -340,7 +340,10 @@ public final class RealSizeBench {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--admin", "127.0.0.1:" + one.adminPort));
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-    if (Sandrift.commandLineFor(all.get(0), Map.of()).setOut(nowhere).execute(all.toArray(String[]::new)) != 0) {
+    if (Sandrift.commandLineFor(all.get(0), Map.of())
+            .setOut(nowhere)
+            .execute(all.toArray(String[]::new))
+        != 0) {
       throw new IOException("this command has failed: " + all);
     }
   }
@@ -514,6 +517,7 @@ public final class RealSizeBench {
       settings.put("SANDRIFT_ADMIN_ADDRESS", "127.0.0.1:" + adminPort);
       settings.put("SANDRIFT_PEER_ADDRESS", "127.0.0.1:" + peerPort);
       settings.put("SANDRIFT_ACCESS_OPEN", "true");
+      settings.put("SANDRIFT_ADMIN_REQUIRE_TOKEN", "false");
       settings.put("SANDRIFT_BOOT_ID", "boot-" + boots);
       if (this == one) {
         settings.put("SANDRIFT_ZOOKEEPER_EMBEDDED_PORT", Integer.toString(zookeeperPort));

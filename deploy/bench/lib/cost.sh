@@ -23,7 +23,7 @@ start_limit() { # start_limit late|early|mirror|forward: the bare target in C, a
 
 start_former() { # start_former LAUNCHER: a server of an earlier version, with the volume "earlier"
   "$1" server --data-dir "$work/former" --portals 127.0.0.1:0 --admin-address 127.0.0.1:0 --access-open true \
-    --zookeeper-embedded-port 0 >"$work/former.log" 2>&1 &
+    --admin-require-token false --zookeeper-embedded-port 0 >"$work/former.log" 2>&1 &
   pids+=($!) pids_of[earlier]=$!
   await 90 grep -q '^  data ' "$work/former.log"
   "$1" volume create earlier --size "${span}MiB" --admin "$(told former 'admin API')" >/dev/null

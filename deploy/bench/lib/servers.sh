@@ -49,7 +49,7 @@ start() {
   [[ " $* " == *' --portals '* ]] || set -- "$@" --portals 127.0.0.1:0
   [[ " $* " == *' --admin-address '* ]] || set -- "$@" --admin-address 127.0.0.1:0
   "$sandrift" server --server-id "$1" --data-dir "$work/$1" --store-disks "$work/$1/disks" \
-    --access-open true "${ensemble[@]}" "${@:2}" >"$work/$1.log" 2>&1 &
+    --access-open true --admin-require-token false "${ensemble[@]}" "${@:2}" >"$work/$1.log" 2>&1 &
   # shellcheck disable=SC2034 # for crashes.sh
   pids+=($!) server_pids[$1]=$!
   await 90 grep -q '^  data ' "$work/$1.log"

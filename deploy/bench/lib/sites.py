@@ -47,6 +47,7 @@ class Server:
             "peer-address": self.peer,
             "zookeeper-connect": self.site.zookeeper,
             "access-open": "true",
+            "admin-require-token": "false",
         }
         options = [f"--{name}={value}" for name, value in settings.items()]
         self.process = self.site.spawn(self.name, [SANDRIFT, "server", *options])

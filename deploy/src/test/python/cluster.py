@@ -88,6 +88,7 @@ def start_server(name):
         f"--zookeeper-connect=127.0.0.1:{ZOOKEEPER}",
         f"--portals=127.0.0.1:{port(ISCSI, name)}",
         f"--admin-address=127.0.0.1:{port(ADMIN, name)}",
+        "--admin-require-token=false",
         f"--peer-address=127.0.0.1:{port(PEER, name)}",
         *settings,
     )

@@ -77,6 +77,7 @@ public final class RestartableNode implements AutoCloseable {
                 .flag(ServerSettings.ADMIN_ADDRESS, admin)
                 .flag(ServerSettings.PEER_ADDRESS, "127.0.0.1:0")
                 .flag(ServerSettings.ZOOKEEPER_CONNECT, zookeeper)
+                .unlessGiven(ServerSettings.ADMIN_REQUIRE_TOKEN, "false", "the test harness")
                 .conclude(),
             "test",
             volume -> {});

@@ -195,6 +195,7 @@ public final class RunningCluster implements AutoCloseable {
       // New volumes are open to all initiators; tests of access lists override this with a
       // flag.
       builder.environment().put("SANDRIFT_ACCESS_OPEN", "true");
+      builder.environment().put("SANDRIFT_ADMIN_REQUIRE_TOKEN", "false");
       builder.environment().putAll(environment);
       process = builder.start();
       Process started = process;

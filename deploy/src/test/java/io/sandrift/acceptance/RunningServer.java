@@ -101,6 +101,7 @@ public final class RunningServer implements AutoCloseable {
     // New volumes are open to all initiators; tests of access lists override this with a
     // flag.
     builder.environment().put("SANDRIFT_ACCESS_OPEN", "true");
+    builder.environment().put("SANDRIFT_ADMIN_REQUIRE_TOKEN", "false");
     RunningServer server = new RunningServer(builder.start());
     server.readLines();
     try {

@@ -46,6 +46,7 @@ class VolumeCommandsIT {
                 .flag(ServerSettings.DATA_DIR, directory.resolve("data").toString())
                 .flag(ServerSettings.PORTALS, "127.0.0.1:0")
                 .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
+                .flag(ServerSettings.ADMIN_REQUIRE_TOKEN, "false")
                 .conclude(),
             "test",
             volume -> {});

@@ -101,7 +101,7 @@ final class DemoCluster implements AutoCloseable {
     flags.addAll(List.of("--zookeeper-connect", zookeeperAddress(), "--access-open"));
     flags.addAll(List.of("--portals", portal.toString()));
     flags.addAll(List.of("--portals-group", group.toString(), "--portals-group-mode", "none"));
-    flags.addAll(List.of("--admin-address", admin.toString()));
+    flags.addAll(List.of("--admin-address", admin.toString(), "--admin-require-token=false"));
     flags.addAll(List.of("--server-zone", "zone-" + number));
     return flags;
   }

@@ -199,7 +199,8 @@ public final class DemoCommand implements Runnable {
             .flag(ServerSettings.PORTALS, "--portal", portal)
             .flag(ServerSettings.ADMIN_ADDRESS, "--admin", admin)
             // The demo listens on loopback and is only for trying out, so new volumes are open to
-            // all initiators.
+            // all initiators, and the dashboard asks for no token.
+            .flag(ServerSettings.ADMIN_REQUIRE_TOKEN, "false")
             .flag(ServerSettings.ACCESS_OPEN, "true");
     try {
       run(settings.conclude(), directory, wanted);

@@ -82,7 +82,7 @@ final class TwoSitesDemo {
       flags.addAll(
           List.of("--data-dir", DemoDirectory.dataOf(directory.path(), number).toString()));
       flags.addAll(List.of("--portals", portal.toString(), "--access-open"));
-      flags.addAll(List.of("--admin-address", admin.toString()));
+      flags.addAll(List.of("--admin-address", admin.toString(), "--admin-require-token=false"));
       DemoServer server =
           DemoServer.start(
               directory, number, List.of(files.javaOption(), StoryScene.QUICK_START), flags);

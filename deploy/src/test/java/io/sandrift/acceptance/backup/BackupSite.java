@@ -54,6 +54,7 @@ public final class BackupSite implements AutoCloseable {
                 .flag(ServerSettings.SERVER_ID, "one")
                 .flag(ServerSettings.PORTALS, "127.0.0.1:0")
                 .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
+                .flag(ServerSettings.ADMIN_REQUIRE_TOKEN, "false")
                 .flag(ServerSettings.ACCESS_OPEN, "true")
                 .flag(ServerSettings.STORE_CAPACITY, capacity)
                 .conclude(),

@@ -5,6 +5,7 @@ import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.admin.http.SignInTokens;
+import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.admin.http.connection.RequestLimits;
 import io.sandrift.server.monitoring.audit.AuditTrail;
@@ -16,6 +17,7 @@ import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.files.LocalToken;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -94,32 +96,59 @@ final class AdminSetup {
   }
 
   /**
-   * The server of the API, which doesn't listen yet.
+   * Starts the server of the API. On loopback, and without {@code admin.token-file}, it gets a
+   * {@link LocalToken}.
    *
-   * @throws SetupException if a file that the settings name can't be used
+   * @throws SetupException if the address, or a file that the settings name, can't be used
    */
-  static AdminServer server(
+  static AdminServer start(
       NodeSettings settings,
       InetSocketAddress address,
       AuditLog audit,
       String serverId,
       Users users,
       SignInTokens signIns,
-      List<AdminResource> resources)
+      List<AdminResource> resources,
+      CloseableStack parts)
       throws SetupException {
     String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
+    boolean requiresToken = settings.get(ServerSettings.ADMIN_REQUIRE_TOKEN);
+    LocalToken local =
+        requiresToken && tokenFile.isEmpty() && address.getAddress().isLoopbackAddress()
+            ? LocalToken.in(Path.of(settings.get(ServerSettings.DATA_DIR)))
+            : null;
+    String token = tokenFile.isEmpty() ? Tokens.make() : token(tokenFile);
     RequestAuthenticator entry =
         new RequestAuthenticator(
             address.getAddress(),
-            settings.get(ServerSettings.ADMIN_REQUIRE_TOKEN),
+            requiresToken,
             users,
             signIns,
-            tokenFile.isEmpty() ? null : token(tokenFile),
+            tokenFile.isEmpty() && local == null ? null : token,
+            local,
             InstantSource.system());
     RequestLimits limits =
         RequestLimits.DEFAULTS.behind(
             TargetPortals.proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
-    return new AdminServer(address, tls(settings), entry, audit, serverId, limits, resources);
+    AdminServer server =
+        parts.add(
+            new AdminServer(address, tls(settings), entry, audit, serverId, limits, resources));
+    try {
+      server.start();
+    } catch (IOException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+    if (local != null) {
+      try {
+        local.write(token, new InetSocketAddress(address.getAddress(), server.port()));
+      } catch (IOException e) {
+        throw new SetupException(
+            "the admin token can't be written to %s (%s); fix that, or set admin.token-file"
+                .formatted(local.file(), e),
+            e);
+      }
+    }
+    return server;
   }
 
   /**

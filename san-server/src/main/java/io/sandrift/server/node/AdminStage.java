@@ -38,20 +38,15 @@ record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext gro
       CloseableStack parts)
       throws SetupException {
     AdminServer server =
-        parts.add(
-            AdminSetup.server(
-                settings,
-                address,
-                jobs.audit(),
-                storage.self().value(),
-                volumes.access().users(),
-                volumes.access().sso().tokens(),
-                resources));
-    try {
-      server.start();
-    } catch (IOException e) {
-      throw new SetupException(String.valueOf(e.getMessage()), e);
-    }
+        AdminSetup.start(
+            settings,
+            address,
+            jobs.audit(),
+            storage.self().value(),
+            volumes.access().users(),
+            volumes.access().sso().tokens(),
+            resources,
+            parts);
     // Nobody can connect to "all addresses", so the cluster lists the one that its peers use.
     HostPort listed =
         address.getAddress().isAnyLocalAddress()

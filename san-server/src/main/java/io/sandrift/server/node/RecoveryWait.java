@@ -64,25 +64,24 @@ final class RecoveryWait {
               clock);
       boolean isNeeded = isNeeded(rebuild);
       AdminServer admin =
-          parts.add(
-              AdminSetup.server(
-                  settings,
-                  AdminSetup.address(settings),
-                  AdminSetup.audit(settings, storage.directory().audit()),
-                  storage.self().value(),
-                  new SavedUsers(own.catalog()),
-                  SignInTokens.NONE,
-                  List.of(
-                      new CatalogRecoveryResource(rebuild),
-                      new DashboardResource(),
-                      new SupportResource(
-                          NodeReporting.report(settings, storage.self(), List::of), clock),
-                      new OutdatedCatalogResource(
-                          storage.self(),
-                          storage.ensemble().connectString(),
-                          problem,
-                          clock.instant()))));
-      admin.start();
+          AdminSetup.start(
+              settings,
+              AdminSetup.address(settings),
+              AdminSetup.audit(settings, storage.directory().audit()),
+              storage.self().value(),
+              new SavedUsers(own.catalog()),
+              SignInTokens.NONE,
+              List.of(
+                  new CatalogRecoveryResource(rebuild),
+                  new DashboardResource(),
+                  new SupportResource(
+                      NodeReporting.report(settings, storage.self(), List::of), clock),
+                  new OutdatedCatalogResource(
+                      storage.self(),
+                      storage.ensemble().connectString(),
+                      problem,
+                      clock.instant())),
+              parts);
       LOG.error(
           "{} --admin {}'",
           problem.substring(0, problem.length() - 1),

@@ -234,15 +234,15 @@ public final class ServerSettings {
       declare(
           "admin.require-token",
           SettingType.flag(),
-          false,
-          "Ask for a token on a loopback address too, as on a machine that others log in to.");
+          true,
+          "Ask for a token on a loopback address too; with false, every local user is an admin.");
 
   public static final Setting<String> ADMIN_TOKEN_FILE =
       declare(
           "admin.token-file",
           SettingType.text("path", "a file that only its owner can read", Pattern.compile(".*")),
           "",
-          "File whose first line is a token of the role admin, to make the first users with.");
+          "File whose first line is an admin token, to make the first users with; without one, a server on loopback writes its own.");
 
   public static final Setting<String> ADMIN_TLS_CERTIFICATE =
       declare(

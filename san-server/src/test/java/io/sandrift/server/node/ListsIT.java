@@ -217,7 +217,8 @@ class ListsIT {
             .flag(ServerSettings.ZOOKEEPER_CONNECT, ensemble.getConnectString())
             .flag(ServerSettings.ACCESS_OPEN, "true")
             .flag(ServerSettings.PORTALS, "127.0.0.1:0")
-            .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0");
+            .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
+            .flag(ServerSettings.ADMIN_REQUIRE_TOKEN, "false");
     nodes.push(new Node(settings.conclude(), "test", volume -> {}));
     return nodes.peek().start();
   }

@@ -233,7 +233,8 @@ class NodeIT {
     return new SettingsReader()
         .flag(ServerSettings.DATA_DIR, directory.resolve(subdirectory).toString())
         .flag(ServerSettings.PORTALS, "127.0.0.1:0")
-        .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0");
+        .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
+        .flag(ServerSettings.ADMIN_REQUIRE_TOKEN, "false");
   }
 
   private static Node node(SettingsReader settings) throws Exception {

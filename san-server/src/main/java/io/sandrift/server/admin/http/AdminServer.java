@@ -8,6 +8,7 @@ import io.javalin.http.HandlerType;
 import io.sandrift.server.admin.http.connection.ClosingConnector;
 import io.sandrift.server.admin.http.connection.RequestLimiter;
 import io.sandrift.server.admin.http.connection.RequestLimits;
+import io.sandrift.volume.files.LocalToken;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -188,6 +189,10 @@ public final class AdminServer implements AutoCloseable {
       exchange =
           new Exchange(context, authenticator.caller(context, route.rule()), authenticator, route);
     } catch (Problem problem) {
+      if (context.res().containsHeader(LocalToken.HEADER)) {
+        // The caller only asks for the token's file. It repeats the request, which is audited.
+        throw problem;
+      }
       Exchange refused =
           new Exchange(context, authenticator.refusedCaller(context), authenticator, route);
       if (route.changes()) {

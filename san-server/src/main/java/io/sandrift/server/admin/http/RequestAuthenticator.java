@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.http;
 
 import io.javalin.http.Context;
+import io.sandrift.volume.files.LocalToken;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Users authenticate with a token, {@code Authorization: Bearer}. There are no cookies, so a
  * browser never authenticates implicitly for a page. Without authentication (on a loopback address,
- * unless a setting says otherwise), requests must name a loopback host, and changes sent by another
- * site's page are refused. This prevents DNS rebinding and CSRF.
+ * if a setting says so), requests must name a loopback host, and changes sent by another site's
+ * page are refused. This prevents DNS rebinding and CSRF.
  */
 public final class RequestAuthenticator {
 
@@ -51,6 +52,7 @@ public final class RequestAuthenticator {
   private final SignInTokens signIns;
   private final InstantSource clock;
   private final @Nullable String firstTokenHash;
+  private final @Nullable LocalToken localToken;
   private final AddressRateLimiter failures;
 
   private final Map<EventStream, Listener> streams = new ConcurrentHashMap<>();
@@ -68,6 +70,21 @@ public final class RequestAuthenticator {
       SignInTokens signIns,
       @Nullable String firstToken,
       InstantSource clock) {
+    this(listening, asksForToken, users, signIns, firstToken, null, clock);
+  }
+
+  /**
+   * @param localToken the file that holds {@code firstToken}, if the server has made that itself
+   */
+  public RequestAuthenticator(
+      InetAddress listening,
+      boolean asksForToken,
+      Users users,
+      SignInTokens signIns,
+      @Nullable String firstToken,
+      @Nullable LocalToken localToken,
+      InstantSource clock) {
+    this.localToken = localToken;
     this.listening = Objects.requireNonNull(listening);
     this.asksForToken = asksForToken || !listening.isLoopbackAddress();
     this.users = users;
@@ -112,13 +129,20 @@ public final class RequestAuthenticator {
     if (token.isEmpty()) {
       if (asksForToken) {
         context.header("WWW-Authenticate", "Bearer realm=\"sandrift\"");
+        if (localToken != null && context.header(LocalToken.HEADER) != null) {
+          context.header(LocalToken.HEADER, localToken.header());
+        }
         throw new Problem(
             401,
             "this needs a token of the role "
                 + needed
                 + ", as Authorization: Bearer TOKEN; for commands set SANDRIFT_TOKEN, or keep it in"
                 + " a file that SANDRIFT_TOKEN_FILE names ('sandrift user create' makes one)"
-                + (signIns.isEnabled() ? ", or run 'sandrift login'" : ""));
+                + (signIns.isEnabled() ? ", or run 'sandrift login'" : "")
+                + (localToken == null
+                    ? ""
+                    : ". Commands of root and of the server's user find a token in %s by themselves, since release 0.9; admin.require-token=false lets all local users in"
+                        .formatted(localToken.file())));
       }
       return new Caller("local", Role.ADMIN, address);
     }

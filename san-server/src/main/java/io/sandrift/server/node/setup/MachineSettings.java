@@ -73,7 +73,6 @@ public final class MachineSettings {
       values.put(ServerSettings.ADMIN_GROUP, Machine.at(state.cluster().groupAdmin(), ADMIN_PORT));
     }
     values.put(ServerSettings.ADMIN_ALLOW_REMOTE, true);
-    values.put(ServerSettings.ADMIN_REQUIRE_TOKEN, true);
     values.put(ServerSettings.ADMIN_TOKEN_FILE, directory.adminToken());
     values.put(ServerSettings.ADMIN_TLS_CERTIFICATE, directory.certificate());
     values.put(ServerSettings.ADMIN_TLS_KEY, directory.certificate());

@@ -166,6 +166,7 @@ class IdleVolumesIT {
             .flag(ServerSettings.DATA_DIR, directory.toString())
             .flag(ServerSettings.PORTALS, "127.0.0.1:0")
             .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
+            .flag(ServerSettings.ADMIN_REQUIRE_TOKEN, "false")
             .flag(ServerSettings.ZOOKEEPER_CONNECT, ensemble.getConnectString())
             .flag(ServerSettings.ACCESS_OPEN, "true")
             .flag(ServerSettings.VOLUME_KEEP_OPEN, "0")

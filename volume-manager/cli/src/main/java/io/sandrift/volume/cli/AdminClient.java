@@ -5,18 +5,21 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.files.LocalToken;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -64,6 +67,9 @@ public final class AdminClient {
   }
 
   static final String DEFAULT_ADDRESS = "127.0.0.1:8480";
+
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[(::|(0:){7})1]");
 
   private final URI server;
   private final @Nullable String token;
@@ -228,32 +234,70 @@ public final class AdminClient {
     return exchange(method, path, body, false);
   }
 
+  /**
+   * Sends a request. Without a token, a server on loopback may name the file of its {@link
+   * LocalToken}, and gets the request again. That token is read each time, since a restart changes
+   * it.
+   */
+  private HttpURLConnection send(
+      String method, String path, @Nullable JsonNode body, boolean isOnce) throws IOException {
+    HttpURLConnection first = open(path, token);
+    boolean asksForFile = token == null && isLoopback(server);
+    if (asksForFile) {
+      first.setRequestProperty(LocalToken.HEADER, "wanted");
+    }
+    transmit(first, method, body, isOnce);
+    String file = first.getResponseCode() == 401 ? first.getHeaderField(LocalToken.HEADER) : null;
+    if (!asksForFile || file == null) {
+      return first;
+    }
+    read(first.getErrorStream());
+    InetSocketAddress address = new InetSocketAddress(server.getHost(), server.getPort());
+    HttpURLConnection second = open(path, LocalToken.read(file, address).orElse(null));
+    transmit(second, method, body, isOnce);
+    return second;
+  }
+
+  private static boolean isLoopback(URI address) {
+    return LOOPBACK.matcher(String.valueOf(address.getHost())).matches();
+  }
+
+  private HttpURLConnection open(String path, @Nullable String bearer) throws IOException {
+    HttpURLConnection connection =
+        (HttpURLConnection) server.resolve(path).toURL().openConnection();
+    if (tls != null && connection instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(tls);
+    }
+    if (bearer != null) {
+      connection.setRequestProperty("Authorization", "Bearer " + bearer);
+    }
+    connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+    connection.setReadTimeout((int) responseTimeout.toMillis());
+    connection.setInstanceFollowRedirects(false);
+    connection.setRequestProperty("Accept", "application/json, application/problem+json");
+    return connection;
+  }
+
+  private static void transmit(
+      HttpURLConnection connection, String method, @Nullable JsonNode body, boolean isOnce)
+      throws IOException {
+    connection.setRequestMethod(method);
+    if (body != null) {
+      connection.setRequestProperty("Content-Type", "application/json");
+      connection.setDoOutput(true);
+      byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
+      if (isOnce) {
+        connection.setFixedLengthStreamingMode(bytes.length);
+      }
+      try (OutputStream out = connection.getOutputStream()) {
+        out.write(bytes);
+      }
+    }
+  }
+
   private Response exchange(String method, String path, @Nullable JsonNode body, boolean isOnce) {
     try {
-      HttpURLConnection connection =
-          (HttpURLConnection) server.resolve(path).toURL().openConnection();
-      if (tls != null && connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(tls);
-      }
-      if (token != null) {
-        connection.setRequestProperty("Authorization", "Bearer " + token);
-      }
-      connection.setRequestMethod(method);
-      connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-      connection.setReadTimeout((int) responseTimeout.toMillis());
-      connection.setInstanceFollowRedirects(false);
-      connection.setRequestProperty("Accept", "application/json, application/problem+json");
-      if (body != null) {
-        connection.setRequestProperty("Content-Type", "application/json");
-        connection.setDoOutput(true);
-        byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
-        if (isOnce) {
-          connection.setFixedLengthStreamingMode(bytes.length);
-        }
-        try (OutputStream out = connection.getOutputStream()) {
-          out.write(bytes);
-        }
-      }
+      HttpURLConnection connection = send(method, path, body, isOnce);
       int status = connection.getResponseCode();
       byte[] answer =
           read(status < 400 ? connection.getInputStream() : connection.getErrorStream());
