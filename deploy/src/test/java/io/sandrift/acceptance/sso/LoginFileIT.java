@@ -37,9 +37,13 @@ class LoginFileIT {
 
   @Test
   void logoutKeepsTheTokenIfNoServerCanEndIt() throws Exception {
-    Path file = Files.createDirectories(home.resolve(".config/sandrift")).resolve("token");
+    Path file = Files.createDirectories(home.resolve(".config/sandrift/logins")).resolve("a");
     DurableFiles.replacePrivate(
-        file, "a-token\n# Written by 'sandrift login'.\n".getBytes(StandardCharsets.UTF_8), null);
+        file,
+        "a-token\n# Written by 'sandrift login'.\n# Only for: http://%s\n"
+            .formatted(admin)
+            .getBytes(StandardCharsets.UTF_8),
+        null);
 
     assertThat(run("logout").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(file).exists();

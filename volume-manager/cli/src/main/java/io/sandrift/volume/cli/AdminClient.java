@@ -74,13 +74,19 @@ public final class AdminClient {
   private final URI server;
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
+  private final @Nullable String authorityFile;
   private final Duration responseTimeout;
+
+  /** Whether the server has answered once, which shows that the scheme is right. */
+  private volatile boolean hasAnswered;
 
   private AdminClient(
       URI server,
       @Nullable String token,
       @Nullable SSLSocketFactory tls,
+      @Nullable String authorityFile,
       Duration responseTimeout) {
+    this.authorityFile = authorityFile;
     this.responseTimeout = responseTimeout;
     this.server = server;
     this.token = token;
@@ -91,7 +97,7 @@ public final class AdminClient {
    * Creates a client for the server that the user named.
    *
    * @param address {@code HOST:PORT}, {@code http://HOST:PORT} or {@code https://HOST:PORT}, also
-   *     with the {@code /v1} that servers print after it
+   *     with the {@code /v1} that servers print after it; see {@link #withScheme}
    * @param token the user's token, or null
    * @param authorityFile the certificate of the authority to trust; null for Java's default
    *     authorities
@@ -100,8 +106,7 @@ public final class AdminClient {
    */
   static AdminClient at(String address, @Nullable String token, @Nullable String authorityFile) {
     try {
-      String typed = address.strip();
-      URI uri = URI.create(typed.contains("://") ? typed : "http://" + typed);
+      URI uri = URI.create(withScheme(address, authorityFile != null));
       boolean plain = uri.getPath() == null || uri.getPath().matches("/?(v1/?)?");
       boolean isTls = "https".equals(uri.getScheme());
       if (uri.getHost() != null
@@ -114,6 +119,7 @@ public final class AdminClient {
             URI.create(uri.getScheme() + "://" + uri.getHost() + ":" + uri.getPort()),
             token,
             isTls && authorityFile != null ? AdminTls.trusting(authorityFile) : null,
+            isTls ? authorityFile : null,
             RESPONSE_TIMEOUT);
       }
     } catch (IllegalArgumentException e) {
@@ -127,14 +133,41 @@ public final class AdminClient {
             + " 127.0.0.1:8480");
   }
 
+  /**
+   * Completes an address. Without a scheme it means TLS, unless it is on loopback and no authority
+   * is named. So a token crosses the network in plain text only if the user writes {@code http://}.
+   */
+  static String withScheme(String address, boolean namesAuthority) {
+    String typed = address.strip();
+    if (typed.contains("://")) {
+      return typed;
+    }
+    boolean isPlain = !namesAuthority && isLoopback(typed.replaceFirst(":\\d+(/.*)?$", ""));
+    return (isPlain ? "http://" : "https://") + typed;
+  }
+
   /** A client for an address that a token has named, with its own trust. */
   public static AdminClient trusting(String address, String token, SSLSocketFactory tls) {
-    return new AdminClient(at(address, token, null).server, token, tls, RESPONSE_TIMEOUT);
+    return new AdminClient(at(address, token, null).server, token, tls, null, RESPONSE_TIMEOUT);
   }
 
   /** Returns a client with this response timeout. */
   public AdminClient withTimeout(Duration limit) {
-    return new AdminClient(server, token, tls, limit);
+    return new AdminClient(server, token, tls, authorityFile, limit);
+  }
+
+  /** Returns a client that sends this token. */
+  public AdminClient withToken(String other) {
+    return new AdminClient(server, other, tls, authorityFile, responseTimeout);
+  }
+
+  URI address() {
+    return server;
+  }
+
+  /** The file of the only authorities that are trusted; null for Java's, and without TLS. */
+  @Nullable String authorityFile() {
+    return authorityFile;
   }
 
   @Override
@@ -241,8 +274,12 @@ public final class AdminClient {
    */
   private HttpURLConnection send(
       String method, String path, @Nullable JsonNode body, boolean isOnce) throws IOException {
+    boolean isLocal = isLoopback(server.getHost());
+    if (token != null && !isLocal && !hasAnswered) {
+      requireNoTlsExpected();
+    }
     HttpURLConnection first = open(path, token);
-    boolean asksForFile = token == null && isLoopback(server);
+    boolean asksForFile = token == null && isLocal;
     if (asksForFile) {
       first.setRequestProperty(LocalToken.HEADER, "wanted");
     }
@@ -258,8 +295,17 @@ public final class AdminClient {
     return second;
   }
 
-  private static boolean isLoopback(URI address) {
-    return LOOPBACK.matcher(String.valueOf(address.getHost())).matches();
+  static boolean isLoopback(String host) {
+    return LOOPBACK.matcher(host).matches();
+  }
+
+  /** Refuses {@code http://} for a server that speaks TLS. */
+  private void requireNoTlsExpected() {
+    if (server.getScheme().equals("http") && AdminTls.isSpokenAt(server)) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "the server at %1$s speaks TLS; use https://%1$s".formatted(server.getAuthority()));
+    }
   }
 
   private HttpURLConnection open(String path, @Nullable String bearer) throws IOException {
@@ -299,6 +345,7 @@ public final class AdminClient {
     try {
       HttpURLConnection connection = send(method, path, body, isOnce);
       int status = connection.getResponseCode();
+      hasAnswered = true;
       byte[] answer =
           read(status < 400 ? connection.getInputStream() : connection.getErrorStream());
       if (status < 200 || status >= 300) {
@@ -316,16 +363,8 @@ public final class AdminClient {
           "no TLS connection to " + server + " (" + AdminTls.describe(e) + ")",
           e);
     } catch (IOException e) {
-      if (server.getScheme().equals("http")
-          && !(e instanceof ConnectException)
-          && AdminTls.isSpokenAt(server)) {
-        throw new CommandFailure(
-            ExitCode.UNREACHABLE,
-            "the server at "
-                + server.getAuthority()
-                + " speaks TLS; use https://"
-                + server.getAuthority(),
-            e);
+      if (!(e instanceof ConnectException)) {
+        requireNoTlsExpected();
       }
       throw new CommandFailure(
           ExitCode.UNREACHABLE,

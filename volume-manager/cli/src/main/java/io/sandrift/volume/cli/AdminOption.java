@@ -5,7 +5,6 @@ import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
 import io.sandrift.volume.text.PastedToken;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +19,10 @@ public final class AdminOption {
 
   @Option(
       names = "--admin",
-      paramLabel = "[https://]HOST:PORT",
+      paramLabel = "HOST:PORT",
       defaultValue = "${env:SANDRIFT_ADMIN}",
-      description = "Admin API of a server (environment: SANDRIFT_ADMIN; default: this machine's).")
+      description =
+          "Admin API of a server (environment: SANDRIFT_ADMIN; default: this machine's). Uses TLS, except on loopback or with http://.")
   private @Nullable String address;
 
   @Option(
@@ -40,8 +40,8 @@ public final class AdminOption {
       defaultValue = "${env:SANDRIFT_TOKEN_FILE}",
       description =
           "File with your token, readable only by you (environment: SANDRIFT_TOKEN_FILE, or the"
-              + " token itself in SANDRIFT_TOKEN; default ~/.config/sandrift/token if it is"
-              + " there).")
+              + " token itself in SANDRIFT_TOKEN; default: your sign-in, or"
+              + " ~/.config/sandrift/token).")
   private @Nullable String tokenFile;
 
   @Spec(Spec.Target.MIXEE)
@@ -64,33 +64,34 @@ public final class AdminOption {
 
   /** As {@link #connect}, for a user who has no token yet. */
   public AdminClient connectWithoutToken() {
-    return client(address, null);
+    return server(address);
   }
 
-  /** As {@link #connect}, with the token in {@link #tokenFile} even if SANDRIFT_TOKEN is set. */
-  public AdminClient connectWithTokenFile() {
-    return client(address, read(tokenFile()));
+  /**
+   * The file for the sign-in at a server: the one that the user named, or else that of its cluster.
+   * It may not exist.
+   *
+   * @throws CommandFailure if it holds a sign-in at another cluster
+   */
+  public LoginFile loginFile(AdminClient server) {
+    LoginFile file =
+        namedTokenFile().map(LoginFile::new).orElseGet(() -> SavedTokens.ofUser().loginAt(server));
+    file.requireNotForeign(server);
+    return file;
   }
 
-  /** The file that the user named, or else the usual one. It may not exist. */
-  public Path tokenFile() {
-    return tokenFile == null || tokenFile.isEmpty()
-        ? Path.of(System.getProperty("user.home", ""), ".config", "sandrift", "token")
-        : Path.of(tokenFile);
-  }
-
-  /** Whether commands use SANDRIFT_TOKEN instead of {@link #tokenFile}. */
+  /** Whether commands use SANDRIFT_TOKEN instead of a sign-in. */
   public boolean prefersTokenVariable() {
-    return !namesTokenFile() && !tokenVariable().isEmpty();
+    return namedTokenFile().isEmpty() && !tokenVariable().isEmpty();
   }
 
-  /** Whether a token in {@link #tokenFile} would replace the one that root has on a server. */
+  /** Whether a sign-in would replace the token that root has on a server. */
   public boolean wouldHideRootsToken() {
-    return !namesTokenFile() && LocalServerLookup.find().isPresent();
+    return namedTokenFile().isEmpty() && LocalServerLookup.find().isPresent();
   }
 
-  private boolean namesTokenFile() {
-    return tokenFile != null && !tokenFile.isEmpty();
+  private Optional<Path> namedTokenFile() {
+    return Optional.ofNullable(tokenFile).filter(name -> !name.isEmpty()).map(Path::of);
   }
 
   private static String tokenVariable() {
@@ -98,37 +99,62 @@ public final class AdminOption {
   }
 
   private AdminClient client(@Nullable String named) {
-    return client(named, token());
+    AdminClient server = server(named);
+    return token(server).map(server::withToken).or(() -> asRoot(named)).orElse(server);
   }
 
-  private AdminClient client(@Nullable String named, @Nullable String token) {
-    String trusted = authority == null || authority.isEmpty() ? null : authority;
-    // Root's token is safe at another address too, if only the cluster's authority is trusted
-    // there.
-    boolean mayBeOurs =
-        named == null || (token == null && trusted == null && named.strip().startsWith("https://"));
-    LocalServer local = mayBeOurs ? LocalServerLookup.find().orElse(null) : null;
-    if (local == null || (named != null && !LocalServerLookup.trustsOnlyItsCluster(local))) {
-      return AdminClient.at(named == null ? AdminClient.DEFAULT_ADDRESS : named, token, trusted);
+  private Optional<String> namedAuthority() {
+    return Optional.ofNullable(authority).filter(file -> !file.isEmpty());
+  }
+
+  /** A client without a token. */
+  private AdminClient server(@Nullable String named) {
+    LocalServer local = named == null ? LocalServerLookup.find().orElse(null) : null;
+    if (local != null) {
+      return AdminClient.at(local.address(), null, namedAuthority().orElse(local.authorityFile()));
     }
     return AdminClient.at(
-        named == null ? local.address() : named,
-        token == null ? read(Path.of(local.tokenFile())) : token,
-        trusted == null ? local.authorityFile() : trusted);
+        named == null ? AdminClient.DEFAULT_ADDRESS : named, null, namedAuthority().orElse(null));
   }
 
-  /** The servers that the user named, separated by commas. No request is sent yet. */
+  /**
+   * A client with the token that root has on a machine of a cluster. That token goes to another
+   * address only with TLS, and only if the cluster's own authority is all that is trusted there.
+   */
+  private Optional<AdminClient> asRoot(@Nullable String named) {
+    if (named == null) {
+      return LocalServerLookup.find()
+          .map(local -> server(null).withToken(read(Path.of(local.tokenFile()))));
+    }
+    if (namedAuthority().isPresent()
+        || !AdminClient.withScheme(named, false).startsWith("https:")) {
+      return Optional.empty();
+    }
+    return LocalServerLookup.find()
+        .filter(LocalServerLookup::trustsOnlyItsCluster)
+        .map(
+            local ->
+                AdminClient.at(named, read(Path.of(local.tokenFile())), local.authorityFile()));
+  }
+
+  /** The servers that the user named, separated by commas. */
   public List<AdminClient> connectAll() {
     return address == null
         ? List.of(client(null))
         : Stream.of(address.split(",")).map(this::client).toList();
   }
 
-  private @Nullable String token() {
+  private Optional<String> token(AdminClient server) {
     if (prefersTokenVariable()) {
-      return pasted(tokenVariable());
+      return Optional.of(pasted(tokenVariable()));
     }
-    return namesTokenFile() || Files.isReadable(tokenFile()) ? read(tokenFile()) : null;
+    Path file = namedTokenFile().orElse(null);
+    if (file == null) {
+      return SavedTokens.ofUser().tokenFor(server);
+    }
+    String token = read(file);
+    new LoginFile(file).requireNotForeign(server);
+    return Optional.of(token);
   }
 
   /** A user's token, or else the first line: the token in a server's settings may be any text. */

@@ -39,7 +39,7 @@ public final class AdminTls {
     }
   }
 
-  /** Whether the address speaks TLS. Checked after a plain HTTP request wasn't understood. */
+  /** Whether the address speaks TLS. Sends no secret. */
   static boolean isSpokenAt(URI server) {
     try (Socket plain = new Socket()) {
       plain.connect(new InetSocketAddress(server.getHost(), server.getPort()), PROBE_MILLIS);
@@ -60,7 +60,7 @@ public final class AdminTls {
           + " SANDRIFT_ADMIN_CA";
     }
     return message.contains("plaintext") || message.contains("Unsupported or unrecognized")
-        ? "it speaks no TLS; try http://"
+        ? "it speaks no TLS; write http:// before its address, if the token may be sent in plain text"
         : message;
   }
 }

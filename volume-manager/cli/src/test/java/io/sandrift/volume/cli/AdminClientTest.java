@@ -67,6 +67,30 @@ class AdminClientTest {
     assertThat(client(form).get("/v1/things?after=b").path("things")).hasSize(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.11:8480, false, https",
+    "storage.example.com:8480/v1, false, https",
+    "127.0.0.1.example.com:8480, false, https",
+    "localhost:1@storage:8480, false, https",
+    "[2001:db8::1]:8480, false, https",
+    "127.0.0.1:8480, true, https",
+    "127.0.0.1:8480, false, http",
+    "localhost:8480/v1, false, http",
+    "[::1]:8480, false, http",
+    "http://192.0.2.11:8480, true, http"
+  })
+  void anAddressMeansTlsUnlessItIsLocalOrSaysOtherwise(
+      String address, boolean namesAuthority, String scheme) {
+    assertThat(AdminClient.withScheme(address, namesAuthority)).startsWith(scheme + "://");
+  }
+
+  @Test
+  void aRemoteAddressWithoutASchemeGetsATlsClient() {
+    assertThat(AdminClient.at("192.0.2.11:8480", "token", null))
+        .hasToString("https://192.0.2.11:8480");
+  }
+
   @Test
   void textQuotedByAServerCannotControlTheTerminal() {
     server.createContext(

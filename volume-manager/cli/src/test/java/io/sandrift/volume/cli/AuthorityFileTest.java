@@ -36,6 +36,18 @@ class AuthorityFileTest {
         .isFalse();
   }
 
+  @Test
+  void anAuthorityThatMaySignForSeveralClustersDoesNotWidenATokensAudience(@TempDir Path site)
+      throws IOException {
+    String file = Files.writeString(site.resolve("ca.pem"), CERTIFICATE).toString();
+    Audience east = Audience.of(AdminClient.at("east:8480", null, file));
+
+    assertThat(east.includes(AdminClient.at("https://EAST:8480/v1", null, file))).isTrue();
+    assertThat(east.includes(AdminClient.at("west:8480", null, file))).isFalse();
+    assertThat(east.includes(AdminClient.at("east:8480", null, null))).isFalse();
+    assertThat(east.includes(AdminClient.at("http://east:8480", null, file))).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "\ufeff"})
   void theFileIsReadWithOrWithoutAByteOrderMark(String mark, @TempDir Path directory)

@@ -8,8 +8,10 @@ import io.sandrift.volume.api.sso.SignInView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.Audience;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.LoginFile;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.ControlCharacters;
 import java.time.Duration;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "login",
     description = {
-      "Sign in with the company's account, and save the token for later commands.",
+      "Sign in with the company's account, and save the token for later commands to this cluster.",
       "It shows a code, which you enter in a browser on any machine."
     },
     exitCodeList = "4:single sign-on is off, or the file holds another token",
@@ -47,9 +49,9 @@ public final class LoginCommand implements Runnable {
           ExitCode.USAGE,
           "root on a server needs no sign-in, and an expired one would lock root out while the provider is down; sign in as yourself, or name a file with --token-file");
     }
-    LoginFile file = new LoginFile(options.tokenFile());
-    file.prepare();
     AdminClient server = options.connectWithoutToken();
+    LoginFile file = options.loginFile(server);
+    file.prepare();
     DeviceLoginView begun =
         server
             .post("/v1/login/device", JsonNodeFactory.instance.objectNode(), DeviceLoginView.class)
@@ -57,7 +59,7 @@ public final class LoginCommand implements Runnable {
     shared.note("Open %s and enter %s.".formatted(begun.url(), begun.userCode()));
     LoginResultView result = await(server, begun);
     SignInView signIn = Objects.requireNonNull(result.signIn());
-    file.write(Objects.requireNonNull(result.token()));
+    save(file, server, Objects.requireNonNull(result.token()));
     if (shared.isTable()) {
       String until = TIME.format(signIn.expires().atZone(ZoneId.systemDefault()));
       shared
@@ -70,6 +72,27 @@ public final class LoginCommand implements Runnable {
     }
     if (options.prefersTokenVariable()) {
       shared.note("Commands use SANDRIFT_TOKEN instead of this sign-in, until you unset it.");
+    }
+  }
+
+  /** Also ends the sign-in that the new one replaces, since 'logout' could no longer end it. */
+  private void save(LoginFile file, AdminClient server, String token) {
+    String earlier = file.isFor(server) ? file.token() : null;
+    file.write(token, audience(server.withToken(token)));
+    if (earlier != null) {
+      try {
+        LogoutCommand.end(server.withToken(earlier));
+      } catch (CommandFailure e) {
+        shared.note("Your earlier sign-in stays valid until it expires: " + e.getMessage());
+      }
+    }
+  }
+
+  private static Audience audience(AdminClient server) {
+    try {
+      return Audience.ofCluster(server);
+    } catch (CommandFailure e) {
+      return Audience.of(server);
     }
   }
 

@@ -5,6 +5,7 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.LoginFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code sandrift logout}, which ends the sign-in of {@code sandrift login}. */
 @Command(
     name = "logout",
-    description = "End your sign-in, and delete its token.",
+    description = "End your sign-in at a cluster, and delete its token.",
     exitCodeList = "3:you aren't signed in",
     footer = "  sandrift logout --admin https://192.0.2.100:8480 --admin-ca authority.pem")
 public final class LogoutCommand implements Runnable {
@@ -23,23 +24,29 @@ public final class LogoutCommand implements Runnable {
 
   @Override
   public void run() {
-    LoginFile file = new LoginFile(admin.tokenFile());
+    AdminClient server = admin.connectWithoutToken();
+    LoginFile file = admin.loginFile(server);
     if (!file.isOfLogin()) {
       throw new CommandFailure(
-          ExitCode.NOT_FOUND,
-          "you aren't signed in: " + file.path() + " has no token of 'sandrift login'");
+          ExitCode.NOT_FOUND, "you aren't signed in at " + server + " with 'sandrift login'");
     }
-    AdminClient server = admin.connectWithTokenFile();
-    String outcome = "Signed out.";
-    try {
-      server.post("/v1/logout", JsonNodeFactory.instance.objectNode());
-    } catch (CommandFailure e) {
-      if (!(e.getCause() instanceof AdminClient.Refused refused && refused.status() == 401)) {
-        throw e;
-      }
-      outcome = "The token is deleted. It had ended already, or wasn't from " + server + ".";
-    }
+    boolean wasValid = end(server.withToken(file.token()));
     file.delete();
-    spec.commandLine().getErr().println(outcome);
+    spec.commandLine()
+        .getErr()
+        .println(wasValid ? "Signed out." : "The token is deleted. It had ended already.");
+  }
+
+  /** Ends the sign-in whose token the client sends. Returns false if it had ended before. */
+  static boolean end(AdminClient signedIn) {
+    try {
+      signedIn.post("/v1/logout", JsonNodeFactory.instance.objectNode());
+      return true;
+    } catch (CommandFailure e) {
+      if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 401) {
+        return false;
+      }
+      throw e;
+    }
   }
 }

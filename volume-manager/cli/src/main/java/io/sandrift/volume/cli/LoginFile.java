@@ -1,7 +1,5 @@
-package io.sandrift.volume.cli.sso;
+package io.sandrift.volume.cli;
 
-import io.sandrift.volume.cli.CommandFailure;
-import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.files.FileFailure;
 import io.sandrift.volume.files.TextFile;
@@ -12,22 +10,50 @@ import java.nio.file.Path;
 
 /**
  * The token file that {@code sandrift login} writes. A remark after the token marks it, because a
- * user's token can't be shown again, and so must never be replaced or deleted.
+ * user's token can't be shown again, and so must never be replaced or deleted. A second remark
+ * names its {@link Audience}.
  */
-record LoginFile(Path path) {
+public record LoginFile(Path path) {
   private static final String REMARK = "# Written by 'sandrift login'.";
 
   /** Whether the file holds the token of a sign-in. */
-  boolean isOfLogin() {
+  public boolean isOfLogin() {
+    return text().contains(REMARK);
+  }
+
+  /** Whether the file holds a sign-in at this server's cluster. */
+  public boolean isFor(AdminClient server) {
+    return Audience.in(text()).filter(audience -> audience.includes(server)).isPresent();
+  }
+
+  /** Refuses a sign-in at another cluster. */
+  void requireNotForeign(AdminClient server) {
+    Audience.in(text())
+        .filter(audience -> !audience.includes(server))
+        .ifPresent(
+            audience -> {
+              throw new CommandFailure(
+                  ExitCode.DENIED,
+                  "%s holds a sign-in at %s, which isn't sent to %s; give each cluster its own file, or name none"
+                      .formatted(path, audience.places().get(0), server));
+            });
+  }
+
+  public String token() {
+    return AdminOption.read(path);
+  }
+
+  private String text() {
     try {
-      return Files.isRegularFile(path) && TextFile.read(path).contains(REMARK);
+      // Standard input and pipes can be read only once.
+      return !TextFile.isStandard(path) && Files.isRegularFile(path) ? TextFile.read(path) : "";
     } catch (IOException e) {
       throw failure(e);
     }
   }
 
   /** Creates the directory, and refuses a file that holds anything else. */
-  void prepare() {
+  public void prepare() {
     try {
       if (TextFile.isStandard(path)
           || (Files.exists(path)
@@ -44,17 +70,19 @@ record LoginFile(Path path) {
     }
   }
 
-  void write(String token) {
+  public void write(String token, Audience audience) {
     prepare();
     try {
       DurableFiles.replacePrivate(
-          path, (token + "\n" + REMARK + "\n").getBytes(StandardCharsets.UTF_8), null);
+          path,
+          (token + "\n" + REMARK + "\n" + audience.line() + "\n").getBytes(StandardCharsets.UTF_8),
+          null);
     } catch (IOException e) {
       throw failure(e);
     }
   }
 
-  void delete() {
+  public void delete() {
     try {
       Files.deleteIfExists(path);
     } catch (IOException e) {
