@@ -46,7 +46,7 @@ plug_in() {
 
 start_server() {
   SANDRIFT_JAVA_OPTS=-XX:TieredStopAtLevel=1 setsid --fork ip netns exec "$1" "$sandrift" server --server-id "$1" --data-dir "$work/$1" \
-    --admin-require-token false \
+    --admin-require-token false --zookeeper-insecure --peer-insecure \
     --zookeeper-connect "$host:2181" --peer-address "${address[$1]}:3261" --portals "${address[$1]}:3260" --portals-group $portal:3260 &>>"$work/$1.log"
 }
 

@@ -45,7 +45,7 @@ follow() (
 start_server() {
   local site=${1%-*} own=192.0.2.${1#*-}
   setsid nsenter --net="/run/netns/$1" sandrift server --server-id "$1" --data-dir "$work/$1" --zookeeper-connect "$host:${zookeepers[$site]}" \
-    --portals "$own:3260" --peer-address "$own:3261" --portals-group "${group_portals[$site]}:3260" \
+    --zookeeper-insecure --peer-insecure --portals "$own:3260" --peer-address "$own:3261" --portals-group "${group_portals[$site]}:3260" \
     --admin-address "$own:8480" --admin-allow-remote true --admin-token-file "$work/$site/admin.token" \
     --admin-tls-certificate "$work/$site/authority.pem" --admin-tls-key "$work/$site/admin.key" &>>"$work/$1.log" &
   echo $! >"$work/$1.pid"

@@ -9,6 +9,7 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.node.setup.InsecureLinks;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
@@ -84,6 +85,7 @@ public final class Node implements AutoCloseable {
    */
   public Running start() throws StartupException {
     try {
+      InsecureLinks.refuse(settings);
       return loop.start();
     } catch (SetupException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);

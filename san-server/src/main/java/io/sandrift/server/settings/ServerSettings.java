@@ -178,6 +178,13 @@ public final class ServerSettings {
           "",
           "Certificate of the authority that the certificates of all servers come from.");
 
+  public static final Setting<Boolean> PEER_INSECURE =
+      declare(
+          "peer.insecure",
+          SettingType.flag(),
+          false,
+          "Allow a remote peer address without TLS; anyone on the network can then read and change the data of volumes.");
+
   public static final Setting<Double> SERVER_WEIGHT =
       declare(
           "server.weight",
@@ -242,7 +249,7 @@ public final class ServerSettings {
           "admin.token-file",
           SettingType.text("path", "a file that only its owner can read", Pattern.compile(".*")),
           "",
-          "File whose first line is an admin token, to make the first users with; without one, a server on loopback writes its own.");
+          "File whose first line is an admin token, for the first users; without one, a server on loopback writes its own.");
 
   public static final Setting<String> ADMIN_TLS_CERTIFICATE =
       declare(
@@ -315,6 +322,13 @@ public final class ServerSettings {
               "path", "a file in PEM that only its owner can read; empty: none", PATH_OR_NONE),
           "",
           "Certificate and private key (PKCS#8) that this server shows the ensemble, in one file.");
+
+  public static final Setting<Boolean> ZOOKEEPER_INSECURE =
+      declare(
+          "zookeeper.insecure",
+          SettingType.flag(),
+          false,
+          "Allow a remote ensemble without a user or without TLS; anyone on the network can then get the secrets in it.");
 
   public static final Setting<Integer> ZOOKEEPER_EMBEDDED_PORT =
       declare(

@@ -9,6 +9,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.server.node.setup.InsecureLinks;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
@@ -132,6 +133,7 @@ final class RestartCommand implements Runnable {
             .filter(data -> local.services instanceof SystemdServices)
             .orElseThrow(RestartCommand::notOurs)
             .name();
+    requireAccepted(settings);
     startIfEnded(local, Service.SERVER, settings.get(ServerSettings.ADMIN_ADDRESS));
     AdminClient client = admin.connect();
     if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
@@ -146,6 +148,18 @@ final class RestartCommand implements Runnable {
           .run(null);
     }
     return name;
+  }
+
+  /** A server of an earlier release may run with settings that this one wouldn't start with. */
+  private static void requireAccepted(NodeSettings settings) {
+    try {
+      InsecureLinks.refuse(settings);
+    } catch (SetupException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "nothing was restarted, since the server wouldn't start again: " + e.getMessage(),
+          e);
+    }
   }
 
   /** A start harms nobody, and the other machines may be waiting for it. */
