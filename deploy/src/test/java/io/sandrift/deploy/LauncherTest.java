@@ -17,10 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The start script, with a Java that only prints its arguments and environment. */
 @EnabledOnOs(OS.LINUX)
 class LauncherTest {
+
+  private static final String PRINTS_ARGUMENTS = "printf '%s\\n' \"$@\"; env";
 
   @TempDir Path home;
 
@@ -58,6 +62,31 @@ class LauncherTest {
     assertThat(launch("LANG", "de_DE")).contains("LANG=C", "LC_CTYPE=de_DE");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cluster join sandrift1-a hunter2 --yes",
+        "host attach sdh1_hunter2",
+        "mirror pair east sdp1_hunter2 --as west",
+        "volume import db --from=iscsi://ann%hunter2@san/target/0",
+        "notify add chat --webhook https://chat.example.com/hunter2"
+      })
+  void aSecretIsNotAmongJavasArguments(String command) throws Exception {
+    assertThat(run(PRINTS_ARGUMENTS, Map.of(), command.split(" ")))
+        .noneMatch(line -> line.contains("hunter2"));
+  }
+
+  @Test
+  void hiddenArgumentsArriveUnchanged() throws Exception {
+    String[] words = {"host", "attach", "sdh1_a\r\nb", "", "#c 'd' \"e\" \\n & $f *"};
+    Path copy = home.resolve("arguments");
+    run("for last; do :; done; cat \"${last#@}\" >" + copy, Map.of(), words);
+
+    CommandLine parser = new CommandLine(CommandSpec.create()).setUnmatchedArgumentsAllowed(true);
+    assertThat(parser.parseArgs("host", "attach", "@" + copy).expandedArgs())
+        .containsExactly(words);
+  }
+
   private List<String> heapOptions(String variable, String value) throws Exception {
     return launch(variable, value).stream().filter(option -> option.startsWith("-Xmx")).toList();
   }
@@ -69,15 +98,21 @@ class LauncherTest {
   }
 
   private List<String> launch(String variable, String value) throws Exception {
-    install("java", "printf '%s\\n' \"$@\"; env");
+    return run(PRINTS_ARGUMENTS, Map.of(variable, value), "server");
+  }
+
+  private List<String> run(String java, Map<String, String> variables, String... arguments)
+      throws Exception {
+    install("java", java);
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17\"\n");
-    ProcessBuilder launcher = new ProcessBuilder("bash", "src/dist/bin/sandrift", "server");
+    ProcessBuilder launcher = new ProcessBuilder("bash", "src/dist/bin/sandrift");
+    launcher.command().addAll(List.of(arguments));
     launcher.environment().keySet().retainAll(List.of("PATH"));
     launcher.environment().merge("PATH", home + "/bin", (path, own) -> own + ":" + path);
     launcher
         .environment()
-        .putAll(
-            Map.of("JAVA_HOME", home.toString(), "SANDRIFT_LIB", home.toString(), variable, value));
+        .putAll(Map.of("JAVA_HOME", home.toString(), "SANDRIFT_LIB", home.toString()));
+    launcher.environment().putAll(variables);
     Process process = launcher.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isZero();

@@ -182,7 +182,7 @@ class DashboardAdminIT {
     dashboard.plan("host-token");
     dashboard.submit();
 
-    dashboard.awaitText("#progress", "sandrift host attach sdh1_");
+    dashboard.awaitText("#progress", "sdh1_");
   }
 
   @Test

@@ -40,8 +40,8 @@ import picocli.CommandLine.Option;
       "4:the volume or the directory is in use"
     },
     footer = {
-      "  sandrift host attach TOKEN --format ext4 --mount /srv/db",
-      "  sandrift host attach - --mount /srv/db <token.txt",
+      "  sandrift host attach --format ext4 --mount /srv/db",
+      "  sandrift host attach --mount /srv/db <token.txt",
       "  sandrift host attach db:monday --mount /mnt/monday",
       "  sandrift host attach images --shared --read-only --mount /srv/images",
       "  sandrift host attach raw -o json | jq -r .device"

@@ -16,10 +16,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "host",
     description = "Attach volumes to this Linux machine, and detach them.",
-    footer = {
-      "  sandrift host attach TOKEN --format ext4 --mount /srv/db",
-      "  sandrift host detach db"
-    })
+    footer = {"  sandrift host attach --format ext4 --mount /srv/db", "  sandrift host detach db"})
 public final class HostCommand {
 
   private HostCommand() {}

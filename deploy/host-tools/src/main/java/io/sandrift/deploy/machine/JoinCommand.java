@@ -23,11 +23,11 @@ import io.sandrift.server.settings.SettingsException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.cli.TokenInput;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -58,19 +58,17 @@ import picocli.CommandLine.Spec;
       "6:the token is used, expired or unknown; or this user may not do it"
     },
     footer = {
-      "  sandrift cluster join TOKEN --disks all",
-      "  sandrift cluster join TOKEN --witness",
-      "  sandrift cluster join - --address 192.0.2.12 --zone rack2 <token.txt"
+      "  sandrift cluster join --disks all",
+      "  sandrift cluster join --witness",
+      "  sandrift cluster join --address 192.0.2.12 --zone rack2 <token.txt"
     })
 final class JoinCommand implements Runnable {
 
-  private static final int MAX_TOKEN_BYTES = 4096;
-
   @Parameters(
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "TOKEN",
       description =
-          "From 'sandrift cluster token'; - reads it from standard input, where other users can't see it.")
+          "From 'sandrift cluster token'. Without it, or with -, the command asks for it, or reads standard input.")
   private List<String> typed = new ArrayList<>();
 
   @Option(
@@ -177,12 +175,9 @@ final class JoinCommand implements Runnable {
         || !networks.applyTo(state).equals(state);
   }
 
-  private JoinToken token() throws IOException {
+  private JoinToken token() {
     try {
-      return JoinToken.parse(
-          typed.equals(List.of("-"))
-              ? new String(System.in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
-              : String.join("", typed));
+      return JoinToken.parse(TokenInput.read(typed, "sandrift cluster token"));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "  sandrift cluster token",
-      "  sandrift cluster token | ssh root@192.0.2.12 sandrift cluster join -"
+      "  sandrift cluster token | ssh root@192.0.2.12 sandrift cluster join"
     })
 final class TokenCommand implements Runnable {
 
@@ -95,14 +95,18 @@ final class TokenCommand implements Runnable {
               .toList();
       String token = new JoinToken(addresses, local.keys.fingerprint(), secret).text();
       String command =
-          "sandrift cluster join TOKEN"
+          "sandrift cluster join"
               + DiskOptions.suggested(local)
               + (state.machine().zone().isEmpty() ? "" : " --zone ZONE");
       PrintWriter out = spec.commandLine().getOut();
       if (output.format() == OutputFormat.table) {
         out.println(token);
         out.flush();
-        local.tell("Valid for one machine, until " + end + ". There, run: " + command);
+        local.tell(
+            "Valid for one machine, until "
+                + end
+                + ". There, run this, and paste the token when it asks: "
+                + command);
       } else {
         output.format().stream(
             out,

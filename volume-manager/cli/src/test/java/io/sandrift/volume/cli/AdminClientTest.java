@@ -8,8 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +92,28 @@ class AdminClientTest {
   void aRemoteAddressWithoutASchemeGetsATlsClient() {
     assertThat(AdminClient.at("192.0.2.11:8480", "token", null))
         .hasToString("https://192.0.2.11:8480");
+  }
+
+  @Test
+  void aServerThatSpeaksTlsGetsNoTokenInPlainText() throws Exception {
+    try (ServerSocket tls = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      FutureTask<Integer> firstByte =
+          new FutureTask<>(
+              () -> {
+                try (Socket caller = tls.accept()) {
+                  int first = caller.getInputStream().readNBytes(9)[0];
+                  caller.getOutputStream().write(0x15);
+                  return first;
+                }
+              });
+      new Thread(firstByte).start();
+      // This form reaches loopback, but counts as another machine's address.
+      AdminClient client =
+          AdminClient.at("http://[::ffff:127.0.0.1]:" + tls.getLocalPort(), "token", null);
+
+      assertThatThrownBy(() -> client.get("/v1/things")).hasMessageContaining("use https://");
+      assertThat(firstByte.get()).as("the type of a TLS handshake").isEqualTo(0x16);
+    }
   }
 
   @Test

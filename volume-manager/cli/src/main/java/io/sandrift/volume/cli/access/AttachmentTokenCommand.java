@@ -62,6 +62,6 @@ final class AttachmentTokenCommand implements Runnable {
     shared.note(
         "Valid for one host, until "
             + made.path("expires").asText()
-            + ". There, run: sandrift host attach TOKEN");
+            + ". There, run this, and paste the token when it asks: sandrift host attach");
   }
 }

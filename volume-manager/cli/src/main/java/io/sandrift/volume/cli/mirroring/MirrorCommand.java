@@ -34,7 +34,7 @@ import picocli.CommandLine.Command;
     exitCodeList = {MirrorMixin.NOT_FOUND_LINE, MirrorMixin.CONFLICT_LINE},
     footer = {
       "  east# sandrift mirror token",
-      "  west# sandrift mirror pair east TOKEN --as west",
+      "  west# sandrift mirror pair east --as west",
       "  east# sandrift mirror create shop db log --to west",
       "  west# sandrift mirror status"
     })

@@ -1,14 +1,10 @@
 package io.sandrift.volume.cli.mirroring;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.cli.Answer;
-import io.sandrift.volume.cli.CommandFailure;
-import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.TokenInput;
 import io.sandrift.volume.text.PastedToken;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -27,13 +23,11 @@ import picocli.CommandLine.Parameters;
       "Either site can then mirror volumes to the other. To renew the secrets and addresses, pair again under the same names, with --replace at both sites. The mirrors stay."
     },
     footer = {
-      "  sandrift mirror pair east TOKEN --as west",
-      "  sandrift mirror pair east TOKEN --as west --address https://203.0.113.7:8480",
-      "  sandrift mirror pair east - --as west --quota 10TiB --rate 80Mbit/s < token.txt"
+      "  sandrift mirror pair east --as west",
+      "  sandrift mirror pair east --as west --address https://203.0.113.7:8480",
+      "  sandrift mirror pair east --as west --quota 10TiB --rate 80Mbit/s < token.txt"
     })
 final class MirrorPairCommand implements Runnable {
-
-  private static final int MAX_TOKEN_BYTES = 64 << 10;
 
   @Parameters(index = "0", paramLabel = "PAIR", description = "A name for the other site.")
   private String pair = "";
@@ -41,10 +35,10 @@ final class MirrorPairCommand implements Runnable {
   // A token that a terminal has wrapped arrives as several words.
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "TOKEN",
-      hideParamSyntax = true,
-      description = "What 'sandrift mirror token' printed there, or - to read standard input.")
+      description =
+          "What 'sandrift mirror token' printed there. Without it, or with -, the command asks for it, or reads standard input.")
   private List<String> token = new ArrayList<>();
 
   @Option(
@@ -68,7 +62,7 @@ final class MirrorPairCommand implements Runnable {
     ObjectNode request =
         MirrorApi.request()
             .put("name", pair)
-            .put("token", PastedToken.unwrapped(pastedToken()))
+            .put("token", PastedToken.unwrapped(TokenInput.read(token, "sandrift mirror token")))
             .put("as", localName)
             .put("replace", mayReplace);
     Answer<PairView> paired = shared.api().pair(limits.addTo(addresses.addTo(request)));
@@ -81,17 +75,6 @@ final class MirrorPairCommand implements Runnable {
             .formatted(made.name(), made.localName()));
     if (made.warning() != null) {
       shared.note("Warning: " + made.warning());
-    }
-  }
-
-  private String pastedToken() {
-    if (!token.equals(List.of("-"))) {
-      return String.join("", token);
-    }
-    try {
-      return new String(System.in.readNBytes(MAX_TOKEN_BYTES), UTF_8);
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, "can't read the token: " + e.getMessage(), e);
     }
   }
 }

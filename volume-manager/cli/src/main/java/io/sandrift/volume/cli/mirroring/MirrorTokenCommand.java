@@ -43,9 +43,11 @@ final class MirrorTokenCommand implements Runnable {
     shared.printResult(answer, made.token());
     if (shared.isTable()) {
       shared.note(
-          "Valid once, until " + MirrorWords.time(made.expires()) + ". At the other site, run:");
+          "Valid once, until "
+              + MirrorWords.time(made.expires())
+              + ". At the other site, run this, and paste the token when it asks:");
       shared.note(
-          "  sandrift mirror pair NAME-OF-THIS-SITE TOKEN --as "
+          "  sandrift mirror pair NAME-OF-THIS-SITE --as "
               + (replaced == null ? "NAME-OF-THAT-SITE" : replaced + " --replace"));
     }
   }

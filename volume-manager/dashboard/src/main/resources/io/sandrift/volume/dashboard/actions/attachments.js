@@ -53,9 +53,9 @@ export const inviteHost = {
       async run() {
         const { token } = await send("POST", `/v1/volumes/${volume}/tokens`, { exclusive: !shared, readOnly });
         return {
-          text: "Run this on the host, as root.",
+          text: "Run 'sandrift host attach' on the host, as root, and paste this token when it asks.",
           notes: ["To mount a new volume, add --format ext4 --mount DIRECTORY."],
-          live: () => copyable(`sandrift host attach ${token}`),
+          live: () => copyable(token),
         };
       },
     }),

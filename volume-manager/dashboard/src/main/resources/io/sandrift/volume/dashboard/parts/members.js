@@ -5,7 +5,7 @@ import { column, table } from "../ui/table.js";
 import { badge, disclosure, notice, panel, prose, serverLink, soft } from "../ui/widgets.js";
 
 const JOINING =
-  "As root, run 'sandrift cluster token' on one of these machines. Install Sandrift on the new one, and run 'sandrift cluster join TOKEN --disks all --encrypt' there. It lists the blank disks, and asks before it formats them.";
+  "As root, run 'sandrift cluster token' on one of these machines. Install Sandrift on the new one, and run 'sandrift cluster join --disks all --encrypt' there. It asks for the token, lists the blank disks, and asks before it formats them.";
 
 function state({ leaving, running, catchUp }) {
   if (leaving) return badge("leaving", "info");

@@ -21,7 +21,7 @@ export const sessionButtons = (id, kind) => [
 export const noSessions = () =>
   empty(
     "No host is logged in. To mount a volume, run the first line on a server, and the second on a Linux host, as root:",
-    copyable("sandrift attachment token VOLUME\nsandrift host attach HOST_TOKEN --format ext4 --mount /mnt/VOLUME"),
+    copyable("sandrift attachment token VOLUME\nsandrift host attach --format ext4 --mount /mnt/VOLUME"),
     small("For other hosts, see “Mount it” on the ", link("#/volumes", "volume's page"), "."),
   );
 

@@ -141,7 +141,7 @@ function mountPanel({ name, urls, target }) {
     null,
     small("As root: the first line on a server, and the second on a Linux host with Sandrift"),
     copyable(`sandrift attachment token ${name}`),
-    copyable(`sandrift host attach HOST_TOKEN --format ext4 --mount /mnt/${name}`),
+    copyable(`sandrift host attach --format ext4 --mount /mnt/${name}`),
     small("On an allowed Linux host without Sandrift"),
     copyable(`iscsiadm -m discovery -t sendtargets -p ${portal}\niscsiadm -m node -T ${target} --login`),
     small("For QEMU, libiscsi and the Sandrift client"),
