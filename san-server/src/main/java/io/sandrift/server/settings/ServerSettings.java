@@ -178,6 +178,13 @@ public final class ServerSettings {
           "",
           "Certificate of the authority that the certificates of all servers come from.");
 
+  public static final Setting<Boolean> PEER_INSECURE =
+      declare(
+          "peer.insecure",
+          SettingType.flag(),
+          false,
+          "Allow a remote peer address without TLS; anyone on the network can then read and change the data of volumes.");
+
   public static final Setting<Double> SERVER_WEIGHT =
       declare(
           "server.weight",
@@ -234,15 +241,15 @@ public final class ServerSettings {
       declare(
           "admin.require-token",
           SettingType.flag(),
-          false,
-          "Ask for a token on a loopback address too, as on a machine that others log in to.");
+          true,
+          "Ask for a token on a loopback address too; with false, every local user is an admin.");
 
   public static final Setting<String> ADMIN_TOKEN_FILE =
       declare(
           "admin.token-file",
           SettingType.text("path", "a file that only its owner can read", Pattern.compile(".*")),
           "",
-          "File whose first line is a token of the role admin, to make the first users with.");
+          "File whose first line is an admin token, for the first users; without one, a server on loopback writes its own.");
 
   public static final Setting<String> ADMIN_TLS_CERTIFICATE =
       declare(
@@ -315,6 +322,13 @@ public final class ServerSettings {
               "path", "a file in PEM that only its owner can read; empty: none", PATH_OR_NONE),
           "",
           "Certificate and private key (PKCS#8) that this server shows the ensemble, in one file.");
+
+  public static final Setting<Boolean> ZOOKEEPER_INSECURE =
+      declare(
+          "zookeeper.insecure",
+          SettingType.flag(),
+          false,
+          "Allow a remote ensemble without a user or without TLS; anyone on the network can then get the secrets in it.");
 
   public static final Setting<Integer> ZOOKEEPER_EMBEDDED_PORT =
       declare(

@@ -8,8 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +68,52 @@ class AdminClientTest {
   @ValueSource(strings = {"%s", "http://%s", "http://%s/", "http://%s/v1", "http://%s/v1/", "%s\r"})
   void anAddressIsAcceptedAsServersPrintIt(String form) {
     assertThat(client(form).get("/v1/things?after=b").path("things")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.11:8480, false, https",
+    "storage.example.com:8480/v1, false, https",
+    "127.0.0.1.example.com:8480, false, https",
+    "localhost:1@storage:8480, false, https",
+    "[2001:db8::1]:8480, false, https",
+    "127.0.0.1:8480, true, https",
+    "127.0.0.1:8480, false, http",
+    "localhost:8480/v1, false, http",
+    "[::1]:8480, false, http",
+    "http://192.0.2.11:8480, true, http"
+  })
+  void anAddressMeansTlsUnlessItIsLocalOrSaysOtherwise(
+      String address, boolean namesAuthority, String scheme) {
+    assertThat(AdminClient.withScheme(address, namesAuthority)).startsWith(scheme + "://");
+  }
+
+  @Test
+  void aRemoteAddressWithoutASchemeGetsATlsClient() {
+    assertThat(AdminClient.at("192.0.2.11:8480", "token", null))
+        .hasToString("https://192.0.2.11:8480");
+  }
+
+  @Test
+  void aServerThatSpeaksTlsGetsNoTokenInPlainText() throws Exception {
+    try (ServerSocket tls = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      FutureTask<Integer> firstByte =
+          new FutureTask<>(
+              () -> {
+                try (Socket caller = tls.accept()) {
+                  int first = caller.getInputStream().readNBytes(9)[0];
+                  caller.getOutputStream().write(0x15);
+                  return first;
+                }
+              });
+      new Thread(firstByte).start();
+      // This form reaches loopback, but counts as another machine's address.
+      AdminClient client =
+          AdminClient.at("http://[::ffff:127.0.0.1]:" + tls.getLocalPort(), "token", null);
+
+      assertThatThrownBy(() -> client.get("/v1/things")).hasMessageContaining("use https://");
+      assertThat(firstByte.get()).as("the type of a TLS handshake").isEqualTo(0x16);
+    }
   }
 
   @Test
