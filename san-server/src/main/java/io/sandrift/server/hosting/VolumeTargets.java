@@ -236,6 +236,9 @@ public final class VolumeTargets implements LunPresenter {
             disk.volume().fixed().blockBytes(),
             units.open(disk.id(), disk.unitName(), lost.fence(opened.lineage(), disk.nexuses())),
             work);
+    if (disk.volume().status().hadOtherCacheMode()) {
+      device.noteOtherCacheMode();
+    }
     device.cacheBy(CacheMode.of(disk.volume().live()));
     CacheMarker marker =
         cached.marker(
@@ -363,6 +366,7 @@ public final class VolumeTargets implements LunPresenter {
         .filter(unit -> unit.disk().cacheMode() != mode)
         .ifPresent(
             unit -> {
+              unit.disk().noteOtherCacheMode();
               unit.disk().cacheBy(mode);
               settleMarks(unit);
             });

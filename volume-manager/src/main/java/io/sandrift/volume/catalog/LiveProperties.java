@@ -70,8 +70,8 @@ public record LiveProperties(
             title = "Cache mode",
             words =
                 "When a write is durable: write-through at once, write-back after the host's flush;"
-                    + " auto is write-through for ESXi only. After leaving write-through, rescan the"
-                    + " disk on its hosts, or they won't flush",
+                    + " auto is write-through for ESXi only. After a change, a host's writes are cached"
+                    + " only once it has flushed",
             byDefault = "auto",
             setting = "volume.cache-mode",
             form = "auto|write-through|write-back")

@@ -178,6 +178,13 @@ public record Volume(
               + "; to make it smaller, copy it to a new volume");
     }
     changed.live().requireWritable();
-    return new Volume(id, changed, created, version, lineage, status);
+    boolean keepsCacheMode = CacheMode.of(changed.live()) == CacheMode.of(live());
+    return new Volume(
+        id,
+        changed,
+        created,
+        version,
+        lineage,
+        keepsCacheMode ? status : status.withOtherCacheMode());
   }
 }

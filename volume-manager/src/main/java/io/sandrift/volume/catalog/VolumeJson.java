@@ -30,7 +30,15 @@ final class VolumeJson {
 
   /** The fields that {@link #addStatus} writes. The field {@code name} holds the key. */
   private static final List<String> OF_STATUS =
-      List.of("shownName", "target", "protected", "deletion", "copy", "origin", "restores");
+      List.of(
+          "shownName",
+          "target",
+          "protected",
+          "deletion",
+          "copy",
+          "origin",
+          "restores",
+          "hadOtherCacheMode");
 
   /** The format of all other volumes, which all versions read. */
   private static final int PLAIN = 1;
@@ -101,6 +109,9 @@ final class VolumeJson {
     if (status.restores() > 0) {
       object.put("restores", status.restores());
     }
+    if (status.hadOtherCacheMode()) {
+      object.put("hadOtherCacheMode", true);
+    }
     if (!volume.name().equals(status.key())
         || !status.target().equals(status.key())
         || status.isProtected()) {
@@ -128,7 +139,8 @@ final class VolumeJson {
         object.has("deletion")
             ? Json.MAPPER.treeToValue(object.get("deletion"), VolumeStatus.Deletion.class)
             : null,
-        object.has("copy") ? Json.MAPPER.treeToValue(object.get("copy"), PendingCopy.class) : null);
+        object.has("copy") ? Json.MAPPER.treeToValue(object.get("copy"), PendingCopy.class) : null,
+        object.path("hadOtherCacheMode").asBoolean());
   }
 
   private static byte[] bytes(JsonNode object) {

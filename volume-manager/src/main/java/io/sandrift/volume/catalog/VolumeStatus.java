@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param restores how often it was restored from the trash
  * @param deletion null unless a user has deleted it
  * @param copy null unless it is an independent clone that is still being filled
+ * @param hadOtherCacheMode whether its cache mode was ever changed, so that a host may believe in
+ *     the former one
  */
 public record VolumeStatus(
     VolumeName key,
@@ -25,7 +27,8 @@ public record VolumeStatus(
     boolean isProtected,
     int restores,
     @Nullable Deletion deletion,
-    @Nullable PendingCopy copy) {
+    @Nullable PendingCopy copy,
+    boolean hadOtherCacheMode) {
 
   /**
    * Why and for how long a deleted volume still has a record.
@@ -61,30 +64,39 @@ public record VolumeStatus(
   }
 
   public static VolumeStatus of(VolumeName name) {
-    return new VolumeStatus(name, name, "", false, 0, null, null);
+    return new VolumeStatus(name, name, "", false, 0, null, null, false);
   }
 
   public VolumeStatus withOrigin(String from) {
-    return new VolumeStatus(key, target, from, isProtected, restores, deletion, copy);
+    return new VolumeStatus(
+        key, target, from, isProtected, restores, deletion, copy, hadOtherCacheMode);
   }
 
   VolumeStatus withCopy(@Nullable PendingCopy pending) {
-    return new VolumeStatus(key, target, origin, isProtected, restores, deletion, pending);
+    return new VolumeStatus(
+        key, target, origin, isProtected, restores, deletion, pending, hadOtherCacheMode);
   }
 
   VolumeStatus withTarget(VolumeName other) {
-    return new VolumeStatus(key, other, origin, isProtected, restores, deletion, copy);
+    return new VolumeStatus(
+        key, other, origin, isProtected, restores, deletion, copy, hadOtherCacheMode);
   }
 
   VolumeStatus withProtection(boolean isOn) {
-    return new VolumeStatus(key, target, origin, isOn, restores, deletion, copy);
+    return new VolumeStatus(key, target, origin, isOn, restores, deletion, copy, hadOtherCacheMode);
+  }
+
+  VolumeStatus withOtherCacheMode() {
+    return new VolumeStatus(key, target, origin, isProtected, restores, deletion, copy, true);
   }
 
   VolumeStatus withDeletion(Deletion deleted) {
-    return new VolumeStatus(key, target, origin, isProtected, restores, deleted, copy);
+    return new VolumeStatus(
+        key, target, origin, isProtected, restores, deleted, copy, hadOtherCacheMode);
   }
 
   VolumeStatus restoredAt(VolumeName newTarget) {
-    return new VolumeStatus(key, newTarget, origin, isProtected, restores + 1, null, copy);
+    return new VolumeStatus(
+        key, newTarget, origin, isProtected, restores + 1, null, copy, hadOtherCacheMode);
   }
 }

@@ -57,6 +57,7 @@ public final class DiskDeviceServer implements DeviceServer {
 
   private volatile BlockUnit unit;
   private volatile CacheMode cacheMode = CacheMode.AUTO;
+  private volatile boolean hadOtherCacheMode;
 
   /**
    * A disk over a device.
@@ -145,6 +146,19 @@ public final class DiskDeviceServer implements DeviceServer {
     return cacheMode;
   }
 
+  /**
+   * Notes that hosts may know the disk from a time when it had another cache mode. From now on, a
+   * session's writes are cached only after it has flushed.
+   */
+  public void noteOtherCacheMode() {
+    hadOtherCacheMode = true;
+  }
+
+  /** Whether a host may have been told of no write cache, although there is one now. */
+  boolean wasCacheSwitched() {
+    return hadOtherCacheMode || shared.mayHaveHadOtherMode();
+  }
+
   /** Applies to the commands that begin from now on. Nexuses are told of a change. */
   public void cacheBy(CacheMode mode) {
     if (mode != cacheMode) {
@@ -229,7 +243,7 @@ public final class DiskDeviceServer implements DeviceServer {
     IncomingCopy copy = new IncomingCopy(nexus, aborts);
     incomingCopies.add(copy);
     return new DiskDirectory.Destination(
-        by(device, nexus),
+        by(device, nexus).cachingOnlyIf(() -> !wasCacheSwitched()),
         () -> {
           incomingCopies.remove(copy);
           onClose.run();

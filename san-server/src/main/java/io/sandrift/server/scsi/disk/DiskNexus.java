@@ -52,6 +52,7 @@ final class DiskNexus implements Nexus {
   private final DiskDeviceServer disk;
   private final NexusId id;
   private final NexusListener listener;
+  private final BlockUnit path;
   private final BlockUnit unit;
   private final DiskDirectory directory;
   private final Runnable onClose;
@@ -65,7 +66,7 @@ final class DiskNexus implements Nexus {
   private volatile boolean hasSavedToReport;
 
   /**
-   * @param unit the disk's block commands on this nexus's own I/O path
+   * @param path the disk's block commands on this nexus's own I/O path
    * @param others the other disks that its copies may name
    * @param onClose run when it has ended
    */
@@ -73,13 +74,14 @@ final class DiskNexus implements Nexus {
       DiskDeviceServer disk,
       NexusId id,
       NexusListener listener,
-      BlockUnit unit,
+      BlockUnit path,
       DiskDirectory others,
       Runnable onClose) {
     this.disk = disk;
     this.id = id;
     this.listener = listener;
-    this.unit = unit;
+    this.path = path;
+    this.unit = path.cachingOnlyIf(this::mayCache);
     this.directory = new NexusDisks(disk, unit, others);
     this.onClose = onClose;
   }
@@ -124,13 +126,28 @@ final class DiskNexus implements Nexus {
     if (refusal != null) {
       return refusal;
     }
-    flushes.note(command, !unit.hasCache() || unit.device().isReadOnly());
+    flushes.note(command, !mayCache() || unit.device().isReadOnly());
+    if (!unit.hasCache()) {
+      flushes.forgetFlushes();
+    }
     return entry.handler().start(this, command);
+  }
+
+  /**
+   * Whether writes may be answered from the cache. A host that was once told of no cache never
+   * flushes, and doesn't ask again after a unit attention or a new login. So on a disk whose cache
+   * has been switched, each session must first show that its host flushes.
+   *
+   * <p>Having read WCE=1 shows nothing: any tool on the host may read it, and Linux's multipath and
+   * LVM devices keep dropping flushes after their disk was rescanned.
+   */
+  private boolean mayCache() {
+    return path.hasCache() && (flushes.hasFlushed() || !disk.wasCacheSwitched());
   }
 
   /** For how long it has been writing into a cache that is still on, without a flush. */
   Duration unflushedFor() {
-    return unit.hasCache() ? flushes.span() : Duration.ZERO;
+    return mayCache() ? flushes.span() : Duration.ZERO;
   }
 
   /** A refusal if reservations forbid what {@code access} describes, or may; else null. */
@@ -155,7 +172,7 @@ final class DiskNexus implements Nexus {
 
   @Override
   public void abandon() {
-    disk.abandon(unit);
+    disk.abandon(path);
   }
 
   @Override
@@ -214,6 +231,9 @@ final class DiskNexus implements Nexus {
   }
 
   void establish(AdditionalSense what) {
+    if (what == AdditionalSense.MODE_PARAMETERS_CHANGED) {
+      flushes.forgetFlushes();
+    }
     attentions.establish(what);
   }
 

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Measures for how long a host's session has been writing into the write cache without a flush or a
- * FUA (force unit access) write. The session's thread notes the commands; any thread may ask.
+ * Observes whether a host's session flushes, and for how long it has been writing into the write
+ * cache without a flush or a FUA (force unit access) write. The session's thread notes the
+ * commands; any thread may call the other methods.
  */
 final class FlushWatch {
 
@@ -16,6 +17,7 @@ final class FlushWatch {
   private boolean hasUnflushed;
   private long firstNanos;
   private volatile long spanNanos;
+  private volatile boolean hasFlushed;
 
   FlushWatch(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
@@ -25,9 +27,25 @@ final class FlushWatch {
     switch (command.operationCode()) {
       case 0x0a -> written(isUncached); // WRITE(6) has no FUA
       case 0x2a, 0xaa, 0x8a, 0x89, 0x8b -> written(isUncached || (command.byteAt(1) & FUA) != 0);
-      case 0x35, 0x91 -> flushed();
+      case 0x35, 0x91 -> {
+        hasFlushed = true;
+        flushed();
+      }
       default -> {}
     }
+  }
+
+  /**
+   * Whether the session has sent SYNCHRONIZE CACHE. FUA doesn't count, since Windows sends it to
+   * disks without a cache too.
+   */
+  boolean hasFlushed() {
+    return hasFlushed;
+  }
+
+  /** The host may learn that there is no cache, and stop flushing. */
+  void forgetFlushes() {
+    hasFlushed = false;
   }
 
   /** The time from the first write since a flush to the last one. */

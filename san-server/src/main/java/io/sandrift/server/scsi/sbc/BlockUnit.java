@@ -126,6 +126,11 @@ public final class BlockUnit {
     return new BlockUnit(device, limits, mode, isWriteThrough, mark, executor, memory);
   }
 
+  /** The same unit, which answers changes from the cache only while a condition holds. */
+  public BlockUnit cachingOnlyIf(BooleanSupplier condition) {
+    return cachingUnder(() -> condition.getAsBoolean() ? cacheMark.getAsLong() : 0);
+  }
+
   /**
    * The same unit for one command that changes blocks. No power cut during the command goes
    * unnoticed: it is cached only if the same cache mark is set from its start to its end, and

@@ -66,12 +66,21 @@ public final class SharedUnit {
   }
 
   /** All that a command's verdict depends on. */
-  private record View(List<UnitState> states, boolean isKnown, boolean grants, boolean isOpen) {
+  private record View(
+      List<UnitState> states,
+      boolean isKnown,
+      boolean grants,
+      boolean isOpen,
+      boolean mayHaveHadOtherMode) {
 
     static View of(List<UnitState> states, boolean isKnown) {
       boolean grants = states.stream().anyMatch(UnitState::grants);
       return new View(
-          List.copyOf(states), isKnown, grants, isKnown && states.size() == 1 && !grants);
+          List.copyOf(states),
+          isKnown,
+          grants,
+          isKnown && states.size() == 1 && !grants,
+          states.stream().anyMatch(UnitState::mayHaveHadOtherMode));
     }
 
     UnitState latest() {
@@ -179,6 +188,11 @@ public final class SharedUnit {
   /** The mode parameters in force. */
   public ModeParameters mode() {
     return view.latest().mode();
+  }
+
+  /** Whether hosts may have read other mode parameters than those in force. */
+  public boolean mayHaveHadOtherMode() {
+    return view.mayHaveHadOtherMode();
   }
 
   /** Returns the reservation that a RESERVE from a nexus on this server would create. */

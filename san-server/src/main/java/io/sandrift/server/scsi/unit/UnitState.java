@@ -82,6 +82,13 @@ public record UnitState(
     return !reservations.keys().isEmpty() || reserved.isPresent();
   }
 
+  /** Whether a MODE SELECT has ever changed the parameters, or may have in a discarded event. */
+  boolean mayHaveHadOtherMode() {
+    Optional<AdditionalSense> changed = Optional.of(AdditionalSense.MODE_PARAMETERS_CHANGED);
+    return completeAfter > 0
+        || events.stream().anyMatch(event -> event.attention().equals(changed));
+  }
+
   /** Returns a new set with the unit attentions that are saved for a nexus. */
   public Set<AdditionalSense> savedAttentionsOf(NexusId nexus) {
     Set<AdditionalSense> all = EnumSet.noneOf(AdditionalSense.class);

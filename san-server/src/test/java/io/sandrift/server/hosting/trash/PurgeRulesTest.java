@@ -65,6 +65,6 @@ class PurgeRulesTest {
         Instant.EPOCH,
         0,
         id,
-        new VolumeStatus(name, name, "", false, 0, deletion, null));
+        new VolumeStatus(name, name, "", false, 0, deletion, null, false));
   }
 }

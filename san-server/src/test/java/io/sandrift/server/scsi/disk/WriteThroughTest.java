@@ -18,6 +18,7 @@ class WriteThroughTest {
   private static final String ESXI = "iqn.1998-01.com.vmware:esx1-4a5b6c7d";
   private static final String LINUX = "iqn.1993-08.org.debian:01:1234";
   private static final String WRITE = "2a 00 00000000 00 0001";
+  private static final String FLUSH = "35 00";
 
   private final TestDisk disk = new TestDisk();
 
@@ -145,6 +146,90 @@ class WriteThroughTest {
     disk.server.cacheBy(CacheMode.WRITE_THROUGH);
 
     assertThat(disk.server.hostsWithoutFlush(Duration.ZERO)).isEmpty();
+  }
+
+  @Test
+  void aHostThatWasToldOfNoCacheStaysWriteThrough() {
+    Initiator host = switchedToWriteBackUnder();
+
+    assertThat(isFlushed(host, WRITE, 512)).isTrue();
+  }
+
+  @Test
+  void itStaysWriteThroughInItsNextSession() {
+    switchedToWriteBackUnder().nexus().close();
+
+    assertThat(isFlushed(login(LINUX), WRITE, 512)).isTrue();
+  }
+
+  @Test
+  void readingTheModePageOrWritingWithFuaDoesNotShowThatAHostFlushes() {
+    Initiator host = switchedToWriteBackUnder();
+
+    assertThat(hasWce(host, "08")).isTrue();
+    host.send("2a 08 00000000 00 0001", new byte[512]);
+
+    assertThat(isFlushed(host, WRITE, 512)).isTrue();
+  }
+
+  @Test
+  void aFlushGivesTheCacheToItsOwnSessionOnly() {
+    Initiator host = switchedToWriteBackUnder();
+    Initiator other = login(LINUX + "5");
+
+    host.send(FLUSH);
+
+    assertThat(isFlushed(host, WRITE, 512)).isFalse();
+    assertThat(isFlushed(other, WRITE, 512)).isTrue();
+  }
+
+  @Test
+  void aFlushFromBeforeTheCacheWasOffDoesNotCount() {
+    Initiator host = login(LINUX);
+    host.send(FLUSH);
+
+    switchTo(CacheMode.WRITE_THROUGH);
+    switchTo(CacheMode.WRITE_BACK);
+    host.send("00");
+
+    assertThat(isFlushed(host, WRITE, 512)).isTrue();
+  }
+
+  @Test
+  void aHostThatTurnedTheCacheOffStaysWriteThroughWhenAnotherTurnsItOn() {
+    Initiator host = login(LINUX);
+    host.send(FLUSH);
+    assertThat(selectCache(host, 0)).isEqualTo("GOOD");
+
+    assertThat(selectCache(login(LINUX + "5"), 0x04)).isEqualTo("GOOD");
+
+    assertThat(host.send("00").summary()).contains("MODE_PARAMETERS_CHANGED");
+    assertThat(isFlushed(host, WRITE, 512)).isTrue();
+  }
+
+  @Test
+  void aHostThatStaysWriteThroughIsNotNamedForNotFlushing() {
+    Initiator host = switchedToWriteBackUnder();
+
+    for (int i = 0; i < 10; i++) {
+      host.send(WRITE, new byte[512]);
+    }
+
+    assertThat(disk.server.hostsWithoutFlush(Duration.ZERO)).isEmpty();
+  }
+
+  private Initiator switchedToWriteBackUnder() {
+    disk.server.cacheBy(CacheMode.WRITE_THROUGH);
+    Initiator host = login(LINUX);
+    assertThat(hasWce(host, "08")).isFalse();
+    switchTo(CacheMode.WRITE_BACK);
+    assertThat(host.send("00").summary()).contains("MODE_PARAMETERS_CHANGED");
+    return host;
+  }
+
+  private void switchTo(CacheMode mode) {
+    disk.server.noteOtherCacheMode();
+    disk.server.cacheBy(mode);
   }
 
   private Initiator namedForNotFlushing() {

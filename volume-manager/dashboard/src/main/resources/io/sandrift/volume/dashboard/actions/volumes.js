@@ -268,9 +268,11 @@ export const setCacheMode = {
         warnings: [
           cacheMode === "write-back" && "ESXi and XCP-ng don't flush, so a power cut loses their last writes.",
           cacheMode === "auto" && "XCP-ng doesn't flush, so a power cut loses its last writes.",
+        ],
+        notes: [
           volume.cacheMode === "write-through" &&
             cacheMode !== volume.cacheMode &&
-            "Rescan the disk on its hosts afterwards, or they won't flush.",
+            "A connected host stays write-through until it has rescanned the disk, and flushes.",
         ],
         command: ["volume", "set", name, { "cache-mode": cacheMode }],
         async run() {
