@@ -63,6 +63,7 @@ public final class ReplicaInspector implements AutoCloseable {
     zookeeper.start();
   }
 
+  /** Makes a volume whose writes continue on its last copy, so that faults reach that case. */
   public void createVolume(String name, int replicas) throws Exception {
     cluster.createVolume(
         name,
@@ -74,7 +75,9 @@ public final class ReplicaInspector implements AutoCloseable {
             "partitions",
             PARTITIONS,
             "replicas",
-            replicas));
+            replicas,
+            "minInSync",
+            1));
     wanted.put(name, replicas);
   }
 

@@ -173,7 +173,10 @@ class JoinIT {
             "--portals",
             a.address + ":3260");
     try {
-      eventually(() -> Sandrift.runHere(admin, 0, "volume create db --size 8MiB --partitions 2"));
+      eventually(
+          () ->
+              Sandrift.runHere(
+                  admin, 0, "volume create db --size 8MiB --partitions 2 --replicas 1"));
       write(a);
       assertThat(a.cluster(ExitCode.CONFLICT, "init " + a.place()))
           .contains("stop it, then repeat");

@@ -34,7 +34,9 @@ class ReplacedServersIT {
   @BeforeEach
   void mirror() throws Exception {
     east = RunningCluster.start(1, Files.createDirectory(directory.resolve("east")));
-    west = RunningCluster.start(1, Files.createDirectory(directory.resolve("west")));
+    west =
+        RunningCluster.start(
+            1, Files.createDirectory(directory.resolve("west")), "--volume-replicas", "1");
     east.createSingleCopy("db", 8 * MIB, 4);
     new TestVolume(east.server(1).url("db")).write(1, 0, MIB);
     String token = run(east, "mirror token").lines().findFirst().orElseThrow();

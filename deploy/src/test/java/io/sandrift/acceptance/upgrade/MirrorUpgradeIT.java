@@ -199,6 +199,7 @@ class MirrorUpgradeIT {
   @Test
   void aSiteOfThePreviousReleaseIsPairedAgainAfterAllServersWereReplaced() throws Exception {
     restart(east, ClassArchive.options());
+    Sandrift.runHere(east.liveAdmin(), 0, "volume replicas db 1");
     east.join("server-2");
     assertThat(Sandrift.runHere(east.liveAdmin(), 0, "server remove server-1"))
         .contains("Warning: paired site 'west'", "mirror pair east TOKEN --as west --replace");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import java.util.Comparator;
@@ -30,11 +29,9 @@ class AnswerRecordsTest {
         new ClassFileImporter()
             .withImportOption(at -> !at.contains("/test-classes/") && !at.contains("-tests.jar"))
             .importPackages(RECORDS, "io.sandrift.server.admin");
-    List<Class<?>> resources =
-        matching(type -> type.isAssignableTo(AdminResource.class) && !type.isInterface());
     comparison =
         new RecordComparison(
-            ApiDescription.of(resources), matching(type -> type.isAnnotatedWith(AnswerOf.class)));
+            ApiDescription.of(classes), matching(type -> type.isAnnotatedWith(AnswerOf.class)));
   }
 
   @Test

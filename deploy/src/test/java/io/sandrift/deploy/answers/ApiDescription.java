@@ -2,19 +2,32 @@ package io.sandrift.deploy.answers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The schemas of the admin API's answers, read without starting a server. */
+/** The schemas of the admin API's requests and answers, read without starting a server. */
 record ApiDescription(JsonNode document) {
+
+  /** The description of all resources among these classes. */
+  static ApiDescription of(JavaClasses classes) throws IOException, ReflectiveOperationException {
+    return of(
+        classes.stream()
+            .filter(type -> type.isAssignableTo(AdminResource.class) && !type.isInterface())
+            .sorted(Comparator.comparing(JavaClass::getName))
+            .<Class<?>>map(JavaClass::reflect)
+            .toList());
+  }
 
   /** Merges the resources' parts of the OpenAPI document, as a server does. */
   static ApiDescription of(List<Class<?>> resources)

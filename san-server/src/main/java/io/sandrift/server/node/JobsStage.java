@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * The fifth stage of server startup: starts the background jobs. They scrub the disks, keep trends
- * and alerts, watch the ZooKeeper ensemble, make backups, keep mirrors, send notifications, and
- * copy the data of independent clones.
+ * and alerts, watch the ZooKeeper ensemble, make backups, keep mirrors, send notifications, copy
+ * the data of independent clones, and give volumes the copies that they are waiting for.
  */
 record JobsStage(
     NodeQueries queries,
@@ -134,6 +134,14 @@ record JobsStage(
                 storage.self(),
                 cluster.membership()::members))
         .start();
+
+    // A change of a restored catalog could make it look newer than the servers' copies.
+    queries
+        .copyRaiser()
+        .start(
+            () ->
+                cluster.membership().isFirst(storage.self())
+                    && volumes.data().guard().unchecked().isEmpty());
 
     return new JobsStage(queries, scrub, audit, history, backups, mirroring, reporting, rounds);
   }

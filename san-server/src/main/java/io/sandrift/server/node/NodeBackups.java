@@ -1,8 +1,5 @@
 package io.sandrift.server.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
@@ -19,8 +16,6 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +54,7 @@ final class NodeBackups {
                     volumes.access().lists(),
                     volumes.access().imports(),
                     room::require,
-                    spec -> withFeasibleReplicas(cacheMode.restored(spec), admission),
+                    spec -> admission.admitRestored(cacheMode.restored(spec)),
                     () ->
                         cluster.servers().stream()
                             .mapToDouble(volumes.data().load()::slowdown)
@@ -80,23 +75,6 @@ final class NodeBackups {
     metrics.register(ServerMetrics.BACKUPS_UNVERIFIED, () -> health.unverified().size());
     metrics.register(ServerMetrics.VOLUMES_WITHOUT_BACKUP, () -> health.withoutBackup().size());
     return backups;
-  }
-
-  private static VolumeSpec withFeasibleReplicas(VolumeSpec spec, ReplicaAdmission admission) {
-    try {
-      return admission.admit(spec, true);
-    } catch (Problem refusal) {
-      int fewer = spec.live().replicas() - 1;
-      if (fewer == 0) {
-        throw refusal;
-      }
-      JsonNode change =
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("replicas", fewer)
-              .put("minInSync", Math.min(fewer, spec.live().minInSync()));
-      return withFeasibleReplicas(VolumeProperties.change(spec, change), admission);
-    }
   }
 
   static List<Finding> findings(BackupHealth health) {

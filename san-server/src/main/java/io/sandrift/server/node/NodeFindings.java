@@ -4,6 +4,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.TokenFindings;
 import io.sandrift.server.admin.query.ZoneQuery;
+import io.sandrift.server.admin.volumes.CopyRaiser;
 import io.sandrift.server.disks.DiskFindings;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.ChecksumFindings;
@@ -43,6 +44,7 @@ final class NodeFindings {
   private final NodeStatus status;
   private final PathWatch paths;
   private final ZoneQuery zones;
+  private final CopyRaiser copyRaiser;
   private final VolumeFindings volumeFindings;
   private final ChecksumFindings checksums = new ChecksumFindings();
   private final FaultFindings faults;
@@ -68,6 +70,7 @@ final class NodeFindings {
     this.status = queries.status();
     this.paths = queries.paths();
     this.zones = queries.zones();
+    this.copyRaiser = queries.copyRaiser();
     this.volumeFindings =
         new VolumeFindings(
             queries.redundancies()::all,
@@ -207,6 +210,7 @@ final class NodeFindings {
     findings.addAll(ofBackupsAndMirrors.get());
     findings.addAll(machine.clusterFindings());
     machine.oldDiskKeyFinding().ifPresent(findings::add);
+    copyRaiser.finding().ifPresent(findings::add);
     zones.finding().ifPresent(findings::add);
     Instant now = clock.instant();
     findings.addAll(TokenFindings.of(volumes.access().users().list(), now));

@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
@@ -97,7 +98,8 @@ final class NodeMirroring {
                 FixedProperties.partitionsFor(
                     spec.live().sizeBytes(), FixedProperties.USUAL_PARTITION_BYTES));
     try {
-      return admission.admit(VolumeProperties.read(spec.name(), properties), false);
+      return admission.admit(
+          VolumeProperties.read(spec.name(), properties), MissingNode.getInstance());
     } catch (Problem refusal) {
       throw new MirrorException(
           MirrorException.Reason.REFUSED,

@@ -1,12 +1,14 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.LocalReplicaReports;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.ZoneQuery;
 import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
+import io.sandrift.server.admin.volumes.CopyRaiser;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.monitoring.metrics.Measurements;
@@ -15,8 +17,12 @@ import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cache.CatalogCache;
+import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.partition.MissingDisk;
 import java.time.Clock;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Creates and holds the queries about this server and the cluster, such as status, usage and
@@ -31,6 +37,7 @@ record NodeQueries(
     RedundancyQuery redundancies,
     ZoneQuery zones,
     ReplicaAdmission admission,
+    CopyRaiser copyRaiser,
     SnapshotSpaceCheck snapshotRoom) {
 
   static NodeQueries open(
@@ -62,7 +69,7 @@ record NodeQueries(
     ReplicaAdmission admission =
         new ReplicaAdmission(
             status,
-            () -> MissingDisk.without(catalogCache.holders()),
+            () -> lastingServers(storage, distribution),
             distribution::isDraining,
             () -> volumes.data().disks().classes().at(cluster.servers()),
             settings.get(ServerSettings.VOLUME_REPLICAS));
@@ -107,7 +114,24 @@ record NodeQueries(
             cluster::servers,
             new RosterZnodes(storage.zookeeper())::read),
         admission,
+        parts.add(
+            new CopyRaiser(
+                volumes.catalog(), catalogCache::volumes, admission, redundancies::copiesInSync)),
         new SnapshotSpaceCheck(volumes.data().online(), usageQuery));
+  }
+
+  /**
+   * The servers that hold data, and all others that have ever run, unless they are drained for
+   * longer than a maintenance.
+   */
+  private static Set<ServerId> lastingServers(StorageStage storage, Distribution distribution) {
+    Set<ServerId> servers = new HashSet<>(MissingDisk.without(storage.catalogCache().holders()));
+    Set<ServerId> inMaintenance = distribution.maintenance().ends().keySet();
+    Znodes.children(storage.zookeeper(), DeletionMarks.SERVERS).stream()
+        .map(ServerId::new)
+        .filter(server -> !distribution.isDraining(server) || inMaintenance.contains(server))
+        .forEach(servers::add);
+    return servers;
   }
 
   private static void measure(

@@ -85,6 +85,11 @@ public final class CachedCatalog implements TransactionalCatalog {
   }
 
   @Override
+  public Optional<Volume> changeIfUnchanged(Volume seen, JsonNode changes) {
+    return stored.changeIfUnchanged(seen, changes);
+  }
+
+  @Override
   public Optional<Volume> delete(VolumeName name) {
     return stored.delete(name);
   }

@@ -31,6 +31,9 @@ import java.lang.annotation.Target;
   /** The server setting, if any, that overrides {@link #byDefault} for new volumes. */
   String setting() default "";
 
+  /** How the server chooses the value for new volumes, if that depends on other properties. */
+  String defaultRule() default "";
+
   long min() default Long.MIN_VALUE;
 
   long max() default Long.MAX_VALUE;

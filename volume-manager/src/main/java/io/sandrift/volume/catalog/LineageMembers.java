@@ -143,10 +143,10 @@ public final class LineageMembers {
    */
   List<CuratorOp> copyReplicationSettings(Volume volume, boolean withCompression) throws Exception {
     ObjectNode shared =
-        Json.MAPPER
-            .createObjectNode()
-            .put("replicas", volume.live().replicas())
-            .put("minInSync", volume.live().minInSync())
+        volume
+            .spec()
+            .requested()
+            .asChanges(volume.live().replicas(), volume.live().minInSync())
             .put("diskClass", volume.live().diskClass());
     if (withCompression) {
       shared.put(CompressionMode.FIELD, volume.live().compression());

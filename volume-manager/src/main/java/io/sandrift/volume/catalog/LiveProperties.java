@@ -35,6 +35,7 @@ public record LiveProperties(
             title = "Min in sync",
             words = "Writes wait while fewer replicas than this are in sync, 1 to 3",
             byDefault = "1",
+            defaultRule = "2 with three replicas, otherwise 1",
             min = 1,
             max = 3)
         int minInSync,
@@ -118,12 +119,13 @@ public record LiveProperties(
    */
   public void requireWritable() {
     if (minInSync > replicas) {
-      throw new IllegalArgumentException(
-          "min-in-sync "
-              + minInSync
-              + " is more than replicas "
-              + replicas
-              + ", so writes would wait for ever; lower --min-in-sync, or raise --replicas");
+      throw new IllegalArgumentException(unwritable(minInSync, replicas));
     }
+  }
+
+  /** Explains why a volume can't have this min-in-sync. */
+  public static String unwritable(int minInSync, int replicas) {
+    return "min-in-sync %d is more than replicas %d, so writes would wait for ever; lower --min-in-sync, or raise --replicas"
+        .formatted(minInSync, replicas);
   }
 }

@@ -73,7 +73,7 @@ final class VolumeJson {
 
   private static byte[] over(ObjectNode added, ObjectNode object) {
     VolumeProperties.ALL.forEach(property -> added.remove(property.field()));
-    added.remove(List.of("format", "id", "name", "created", Labels.FIELD));
+    added.remove(List.of("format", "id", "name", "created", Labels.FIELD, RequestedCopies.FIELD));
     added.remove(OF_STATUS);
     return bytes(object.setAll(added));
   }
@@ -98,7 +98,7 @@ final class VolumeJson {
       }
     }
     addStatus(object, volume);
-    return object.setAll(properties.retain(Labels.FIELD));
+    return object.setAll(properties.retain(Labels.FIELD, RequestedCopies.FIELD));
   }
 
   private static void addStatus(ObjectNode object, Volume volume) {

@@ -72,6 +72,9 @@ public final class VolumeProperties {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     LIVE.forEach(property -> property.write(spec.live(), object));
     FIXED.forEach(property -> property.write(spec.fixed(), object));
+    if (!spec.requested().equals(RequestedCopies.UNKNOWN)) {
+      object.set(RequestedCopies.FIELD, spec.requested().json());
+    }
     return spec.labels().isEmpty() ? object : object.set(Labels.FIELD, spec.labels().json());
   }
 
@@ -85,7 +88,8 @@ public final class VolumeProperties {
         name,
         read(FixedProperties.class, FIXED, object),
         read(LiveProperties.class, LIVE, object),
-        Labels.of(object.path(Labels.FIELD)));
+        Labels.of(object.path(Labels.FIELD)),
+        RequestedCopies.of(object.path(RequestedCopies.FIELD)));
   }
 
   /**
@@ -93,10 +97,10 @@ public final class VolumeProperties {
    *
    * @throws IllegalArgumentException if a property is invalid
    */
-  public static VolumeSpec change(VolumeSpec spec, JsonNode changes) {
+  public static VolumeSpec change(VolumeSpec spec, JsonNode asked) {
+    ObjectNode changes = spec.requested().completed(asked, spec.live());
     ObjectNode object = write(spec);
-    CHANGEABLE.stream()
-        .map(VolumeProperty::field)
+    Stream.concat(CHANGEABLE.stream().map(VolumeProperty::field), Stream.of(RequestedCopies.FIELD))
         .filter(changes::has)
         .forEach(field -> object.set(field, changes.get(field)));
     object.set(Labels.FIELD, spec.labels().with(changes.path(Labels.FIELD)).json());

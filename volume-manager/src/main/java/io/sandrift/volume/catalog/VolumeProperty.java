@@ -57,8 +57,11 @@ public final class VolumeProperty {
     return described.byDefault();
   }
 
-  /** Describes the default for a new volume: a value, or the setting that supplies it. */
+  /** Describes the default for a new volume: a value, a rule, or the setting that supplies it. */
   public String defaultInWords() {
+    if (!described.defaultRule().isEmpty()) {
+      return described.defaultRule();
+    }
     return described.setting().isEmpty() ? byDefault() : "by the setting " + described.setting();
   }
 
@@ -145,7 +148,10 @@ public final class VolumeProperty {
     return TextNode.valueOf(text);
   }
 
-  /** How OpenAPI 3.1 describes it. */
+  /**
+   * How OpenAPI 3.1 describes it. The schema has no {@code default}: generated clients would send
+   * that value, where an absent field means that a volume keeps its own, or a clone its origin's.
+   */
   public ObjectNode schema() {
     ObjectNode schema = JsonNodeFactory.instance.objectNode().put("title", title());
     schema.put("type", isSwitch() ? "boolean" : isNumber() ? "integer" : "string");
@@ -166,9 +172,6 @@ public final class VolumeProperty {
     }
     if (!described.form().equals(Described.ANY)) {
       schema.put("pattern", "^(" + described.form() + ")$");
-    }
-    if (!byDefault().isEmpty() && described.setting().isEmpty()) {
-      schema.set("default", parse(byDefault()));
     }
     return schema.put("description", description());
   }

@@ -8,7 +8,11 @@ import java.util.Objects;
  * property against its description.
  */
 public record VolumeSpec(
-    VolumeName name, FixedProperties fixed, LiveProperties live, Labels labels) {
+    VolumeName name,
+    FixedProperties fixed,
+    LiveProperties live,
+    Labels labels,
+    RequestedCopies requested) {
 
   public VolumeSpec {
     Objects.requireNonNull(name, "name");
@@ -23,7 +27,7 @@ public record VolumeSpec(
 
   /** Without labels. */
   public VolumeSpec(VolumeName name, FixedProperties fixed, LiveProperties live) {
-    this(name, fixed, live, Labels.NONE);
+    this(name, fixed, live, Labels.NONE, RequestedCopies.UNKNOWN);
   }
 
   /** A volume of this name and size, and defaults for the rest. */
@@ -45,11 +49,11 @@ public record VolumeSpec(
   }
 
   VolumeSpec named(VolumeName other) {
-    return new VolumeSpec(other, fixed, live, labels);
+    return new VolumeSpec(other, fixed, live, labels, requested);
   }
 
   /** For a copy of a volume, which may have grown far beyond the size that it was laid out for. */
   public VolumeSpec withDefaultPartitionsAtLeast() {
-    return new VolumeSpec(name, fixed.withPartitionsFor(live.sizeBytes()), live, labels);
+    return new VolumeSpec(name, fixed.withPartitionsFor(live.sizeBytes()), live, labels, requested);
   }
 }

@@ -1,7 +1,6 @@
 package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.VolumeStatus.Deletion;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,19 +118,21 @@ public final class VolumeTransitions {
         });
   }
 
-  /** Lowers the replicas of a volume in the trash. Does nothing if it has left the trash. */
+  /**
+   * Lowers the replicas of a volume in the trash. It gets them back if it is restored, and there
+   * are enough servers. Does nothing if it has left the trash.
+   */
   public Volume limitReplicas(Volume seen, int maxReplicas) {
     return change(
         "change",
         seen,
-        (now, operations) ->
-            !now.isInTrash() || now.live().replicas() <= maxReplicas
-                ? now
-                : now.changed(
-                    JsonNodeFactory.instance
-                        .objectNode()
-                        .put("replicas", maxReplicas)
-                        .put("minInSync", Math.min(maxReplicas, now.live().minInSync()))));
+        (now, operations) -> {
+          if (!now.isInTrash() || now.live().replicas() <= maxReplicas) {
+            return now;
+          }
+          RequestedCopies requested = now.spec().requested().orInferredFrom(now.live());
+          return now.changed(requested.asChanges(maxReplicas, requested.minInSyncFor(maxReplicas)));
+        });
   }
 
   /**

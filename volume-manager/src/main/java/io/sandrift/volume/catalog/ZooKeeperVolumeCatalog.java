@@ -197,6 +197,11 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
     return change(seen.name(), now -> now.id().equals(seen.id()), changes);
   }
 
+  @Override
+  public Optional<Volume> changeIfUnchanged(Volume seen, JsonNode changes) {
+    return change(seen.name(), seen::equals, changes);
+  }
+
   private Optional<Volume> change(VolumeName name, Predicate<Volume> isMeant, JsonNode changes) {
     return Znodes.retrying(
         "change volume '" + name + "'",

@@ -10,16 +10,25 @@ import java.util.Optional;
  */
 public record ReplicaLimits(int servers) {
 
+  private static final String AUTO = "auto";
+
   /**
-   * The default replica count of a new volume.
+   * The replica count that a volume is to have by default, once there are enough servers.
    *
    * @param setting {@code auto}, or a number
    */
+  public static int requestedBy(String setting) {
+    return setting.equals(AUTO) ? 2 : Integer.parseInt(setting);
+  }
+
+  /** The replica count that a new volume gets now by default. */
   public int byDefault(String setting) {
-    if (!setting.equals("auto")) {
-      return Integer.parseInt(setting);
-    }
-    return obstacle(2).isEmpty() ? 2 : 1;
+    return setting.equals(AUTO) ? feasible(requestedBy(setting)) : requestedBy(setting);
+  }
+
+  /** As many of these replicas as the cluster has servers for. */
+  public int feasible(int replicas) {
+    return Math.max(1, Math.min(replicas, servers));
   }
 
   /** Why this replica count is impossible, and the remedy; empty if it is possible. */

@@ -287,6 +287,12 @@ public final class RedundancyQuery {
     }
   }
 
+  /** The fewest copies in sync that any partition of a volume has; 0 if that isn't certain. */
+  public int copiesInSync(Volume volume) {
+    Poll poll = poll(List.of(volume));
+    return poll.staleReason().isPresent() ? 0 : poll.of(volume).map(Redundancy::copies).orElse(0);
+  }
+
   /** Opens a volume at its servers, if they can: closed copies don't say how old they are. */
   public void open(Volume volume) {
     volumes.open(volume.lineage()).exceptionally(failure -> null).join();

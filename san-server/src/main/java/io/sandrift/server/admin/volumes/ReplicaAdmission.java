@@ -1,10 +1,12 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.volume.catalog.DiskClass;
+import io.sandrift.volume.catalog.LiveProperties;
+import io.sandrift.volume.catalog.RequestedCopies;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -26,23 +28,23 @@ import java.util.stream.Stream;
 public final class ReplicaAdmission {
 
   private final ServerStatus status;
-  private final Supplier<Set<ServerId>> holders;
+  private final Supplier<Set<ServerId>> members;
   private final Predicate<ServerId> isDraining;
   private final Supplier<List<String>> diskClasses;
   private final String setting;
 
   /**
-   * @param holders the servers that hold any partition
+   * @param members the servers that count even while they are down or drained; may block
    */
   public ReplicaAdmission(
       ServerStatus status,
-      Supplier<Set<ServerId>> holders,
+      Supplier<Set<ServerId>> members,
       Predicate<ServerId> isDraining,
       Supplier<List<String>> diskClasses,
       String setting) {
     this.diskClasses = diskClasses;
     this.status = status;
-    this.holders = holders;
+    this.members = members;
     this.isDraining = isDraining;
     this.setting = setting;
   }
@@ -50,22 +52,37 @@ public final class ReplicaAdmission {
   /**
    * Completes and checks a new volume's specification.
    *
-   * @param saysReplicas whether the request named a number
+   * @param asked has the properties of a clone's origin, overridden by the request
+   * @param request the fields that the user has named
    * @throws Problem 422
    */
-  public VolumeSpec admit(VolumeSpec asked, boolean saysReplicas) {
-    ReplicaLimits limits = limits();
-    int replicas = saysReplicas ? asked.live().replicas() : limits.byDefault(setting);
-    require(limits, replicas, saysReplicas ? "" : "volume.replicas is " + setting + ": ");
-    VolumeSpec spec =
-        VolumeProperties.change(
-            asked, JsonNodeFactory.instance.objectNode().put("replicas", replicas));
-    try {
-      spec.live().requireWritable();
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
+  public VolumeSpec admit(VolumeSpec asked, JsonNode request) {
+    RequestedCopies requested =
+        asked.requested().orInferredFrom(asked.live()).overriddenBy(request);
+    int minReplicas = requested.isKnown() ? asked.live().replicas() : byDefault();
+    require(minReplicas, requested.isKnown() ? "" : "volume.replicas is " + setting + ": ");
+    VolumeSpec spec = fitted(asked, requested);
+    if (requested.minInSync() > 0 && asked.live().minInSync() > spec.live().replicas()) {
+      throw new Problem(
+          422, LiveProperties.unwritable(asked.live().minInSync(), spec.live().replicas()));
     }
     return spec;
+  }
+
+  /**
+   * Gives a restored volume as many of its copies as the cluster has servers for. It gets the
+   * others when servers join.
+   */
+  public VolumeSpec admitRestored(VolumeSpec saved) {
+    return fitted(saved, saved.requested().orInferredFrom(saved.live()));
+  }
+
+  private VolumeSpec fitted(VolumeSpec spec, RequestedCopies asked) {
+    RequestedCopies requested = asked.isKnown() ? asked : asked.withReplicas(requestedByDefault());
+    int wanted = Math.max(requested.replicas(), spec.live().replicas());
+    int replicas = limits(wanted).feasible(wanted);
+    return VolumeProperties.change(
+        spec, requested.asChanges(replicas, requested.minInSyncFor(replicas)));
   }
 
   /**
@@ -75,7 +92,7 @@ public final class ReplicaAdmission {
    */
   void admitChange(Volume before, Volume after) {
     if (after.live().replicas() > before.live().replicas()) {
-      require(limits(), after.live().replicas(), "");
+      require(after.live().replicas(), "");
     }
   }
 
@@ -97,10 +114,16 @@ public final class ReplicaAdmission {
 
   /** How many replicas a volume gets now if its request names no number. */
   int byDefault() {
-    return limits().byDefault(setting);
+    return limits(requestedByDefault()).byDefault(setting);
   }
 
-  private void require(ReplicaLimits limits, int replicas, String origin) {
+  /** How many it is to have once there are enough servers. */
+  int requestedByDefault() {
+    return ReplicaLimits.requestedBy(setting);
+  }
+
+  private void require(int replicas, String origin) {
+    ReplicaLimits limits = limits(replicas);
     Optional<String> obstacle = limits.obstacle(replicas);
     if (obstacle.isPresent()) {
       throw new Problem(
@@ -113,21 +136,37 @@ public final class ReplicaAdmission {
   private String drainedOnes() {
     List<ServerId> drained =
         status.running().stream()
-            .filter(isDraining.and(id -> !holders.get().contains(id)))
+            .filter(isDraining.and(id -> !members.get().contains(id)))
             .toList();
     return drained.isEmpty()
         ? ""
         : "; 'sandrift server undrain' would let " + Words.listed(drained) + " count again";
   }
 
+  /** How many servers can take new copies now. */
+  int usableServers() {
+    return usable().size();
+  }
+
+  /** Whether the cluster has one server, counting those that are down. */
+  boolean isSingleServer() {
+    return limits(2).servers() < 2;
+  }
+
   /**
-   * Every server that holds data counts: a volume created during a server's restart gets its copy
-   * later.
+   * Absent servers count too: a volume created during a server's restart gets its copy later.
+   *
+   * @param needed the count in question, beyond which servers needn't be looked up
    */
-  private ReplicaLimits limits() {
-    Set<ServerId> servers = new HashSet<>();
-    status.running().stream().filter(isDraining.negate()).forEach(servers::add);
-    servers.addAll(holders.get());
+  private ReplicaLimits limits(int needed) {
+    Set<ServerId> servers = new HashSet<>(usable());
+    if (servers.size() < needed) {
+      servers.addAll(members.get());
+    }
     return new ReplicaLimits(servers.size());
+  }
+
+  private List<ServerId> usable() {
+    return status.running().stream().filter(isDraining.negate()).toList();
   }
 }

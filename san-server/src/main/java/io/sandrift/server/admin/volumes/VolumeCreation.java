@@ -136,8 +136,7 @@ public final class VolumeCreation {
                         isOpen,
                         list ->
                             catalog.create(
-                                admission.admit(admitDiskClass(spec), body.has("replicas")),
-                                list)));
+                                admission.admit(admitDiskClass(spec), body.object()), list)));
     requireSame(spec.name(), VolumeProperties.difference(creation.volume().spec(), body.object()));
     return creation;
   }
@@ -158,7 +157,8 @@ public final class VolumeCreation {
     if (isIndependent && !body.has("partitions")) {
       spec = spec.withDefaultPartitionsAtLeast();
     }
-    VolumeSpec admitted = isIndependent ? admitCopy(from, spec) : admitLinked(parent, spec, body);
+    VolumeSpec admitted =
+        isIndependent ? admitCopy(from, spec, body) : admitLinked(parent, spec, body);
     Optional<Boolean> isOpen = openness(from, body, caller);
     VolumeCatalog.Creation creation =
         enter(
@@ -185,7 +185,7 @@ public final class VolumeCreation {
     return spec;
   }
 
-  private VolumeSpec admitCopy(Source from, VolumeSpec spec) {
+  private VolumeSpec admitCopy(Source from, VolumeSpec spec, RequestBody body) {
     int blockBytes = from.volume().fixed().blockBytes();
     if (spec.live().sizeBytes() < from.sizeBytes() || spec.fixed().blockBytes() != blockBytes) {
       throw new Problem(
@@ -193,7 +193,7 @@ public final class VolumeCreation {
           "a clone of '%s' needs %s or more, in blocks of %d bytes"
               .formatted(from.volume().name(), new ByteSize(from.sizeBytes()), blockBytes));
     }
-    return admission.admit(admitDiskClass(spec), true);
+    return admission.admit(admitDiskClass(spec), body.object());
   }
 
   private Source source(String from, boolean acceptsLoss) {

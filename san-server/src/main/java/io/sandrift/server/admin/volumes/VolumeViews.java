@@ -115,6 +115,10 @@ public final class VolumeViews {
     served.awaitOnline(volume, SETTLE_TIMEOUT);
   }
 
+  int copiesInSync(Volume volume) {
+    return redundancies.copiesInSync(volume);
+  }
+
   void awaitCopies(Volume volume) {
     Predicate<Redundancy> areMade = now -> now.isComplete() || !now.hasEnoughServers();
     if (!redundancies.await(volume, areMade, OPEN_AFTER)) {

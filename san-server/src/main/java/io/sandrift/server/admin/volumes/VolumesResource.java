@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.volumes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
@@ -14,11 +15,13 @@ import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LiveProperties;
+import io.sandrift.volume.catalog.RequestedCopies;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
+import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -97,7 +100,7 @@ public final class VolumesResource implements AdminResource {
   public void describe(ObjectNode part) {
     ObjectNode schemas = part.withObject("/components/schemas");
     for (VolumeProperty property : VolumeProperties.ALL) {
-      schemas.withObject("/VolumeSpec/properties").set(property.field(), property.schema());
+      schemas.withObject("/VolumeSpec/properties").set(property.field(), forCreation(property));
       schemas.withObject("/Volume/properties").set(property.field(), property.schema());
     }
     for (VolumeProperty property : VolumeProperties.LIMITS) {
@@ -106,6 +109,17 @@ public final class VolumesResource implements AdminResource {
     for (VolumeProperty property : VolumeProperties.CHANGEABLE) {
       schemas.withObject("/LiveProperties/properties").set(property.field(), property.schema());
     }
+  }
+
+  private static ObjectNode forCreation(VolumeProperty property) {
+    return property.byDefault().isEmpty()
+        ? property.schema()
+        : property
+            .schema()
+            .put(
+                "description",
+                "%s. Left out: a clone's is its origin's; otherwise %s"
+                    .formatted(property.description(), property.defaultInWords()));
   }
 
   private void list(Exchange exchange) {
@@ -163,18 +177,39 @@ public final class VolumesResource implements AdminResource {
     Volume volume;
     try {
       Volume before = find(exchange, catalog);
-      Volume after = before.changed(body.object());
+      JsonNode changes = withMinInSync(before, body.object());
+      Volume after = before.changed(changes);
       admitChange(exchange.caller(), before, after);
       Supplier<Volume> change =
-          () -> catalog.change(before, body.object()).orElseThrow(() -> missing(name));
+          () -> catalog.change(before, changes).orElseThrow(() -> missing(name));
       volume = changeGuard.within(exchange.caller(), before, after, change);
-      exchange.changed(
-          VolumeProperties.write(before.spec()), VolumeProperties.write(volume.spec()));
+      exchange.changed(audited(before), audited(volume));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
     views.settle(volume);
     exchange.answer(views.viewWithWarnings(volume, body, provisionsMore));
+  }
+
+  /**
+   * More replicas raise a default min-in-sync at once if enough copies are in sync. Otherwise
+   * writes would wait, so the {@link CopyRaiser} does it later.
+   */
+  private JsonNode withMinInSync(Volume before, JsonNode asked) {
+    if (!asked.has("replicas")) {
+      return asked;
+    }
+    VolumeSpec after = before.changed(asked).spec();
+    ObjectNode changes = asked.deepCopy();
+    after
+        .requested()
+        .nextStep(after.live(), after.live().replicas(), () -> views.copiesInSync(before))
+        .ifPresent(changes::setAll);
+    return changes;
+  }
+
+  private static ObjectNode audited(Volume volume) {
+    return VolumeProperties.write(volume.spec()).without(RequestedCopies.FIELD);
   }
 
   private void admitChange(Caller caller, Volume before, Volume after) {

@@ -13,6 +13,7 @@ public enum AlertType {
   WRITES_WAITING("WritesWaiting", "critical", Duration.ofSeconds(10)),
   LINK_FAULTY("LinkFaulty", "critical", Duration.ofSeconds(5)),
   COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),
+  SINGLE_COPY("SingleCopy", "warning", Duration.ofSeconds(30)),
   REBUILD_STALLED("RebuildStalled", "critical", Duration.ofMinutes(30)),
   DISK_FAILED("DiskFailed", "critical", Duration.ZERO),
   DISK_MISSING("DiskMissing", "critical", Duration.ZERO),

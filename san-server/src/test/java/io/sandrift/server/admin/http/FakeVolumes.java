@@ -74,6 +74,11 @@ public final class FakeVolumes implements TransactionalCatalog, ServedVolumes, A
   }
 
   @Override
+  public Optional<Volume> changeIfUnchanged(Volume seen, JsonNode changes) {
+    return find(seen.name()).filter(seen::equals).flatMap(same -> change(seen.name(), changes));
+  }
+
+  @Override
   public Optional<Volume> delete(VolumeName name) {
     check();
     return Optional.ofNullable(volumes.remove(name));

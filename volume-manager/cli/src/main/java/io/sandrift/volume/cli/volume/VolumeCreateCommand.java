@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
       "  sandrift volume create scratch --size 10GiB --open",
       "  sandrift volume create test --from db:monday",
       "  sandrift volume create archive --from db --independent --replicas 3",
-      "  sandrift volume create ledger --size 100GiB --replicas 3 --min-in-sync 2",
+      "  sandrift volume create ledger --size 100GiB --replicas 3",
       "  sandrift volume create db.prod --size 2TiB --block-size 4096 --service-class gold"
     })
 final class VolumeCreateCommand implements Runnable {

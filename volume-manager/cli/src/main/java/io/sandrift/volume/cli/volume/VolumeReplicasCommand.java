@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "replicas",
     description = {
       "Change a volume's number of copies. It stays in use.",
+      "Unless you have chosen its --min-in-sync, that follows: 2 with three copies, otherwise 1. It rises only once two copies are in sync.",
       "Shows the progress until that is done; the servers continue if this command is ended."
     },
     footer = {"  sandrift volume replicas db 3", "  sandrift volume replicas db 2 --no-wait"})

@@ -87,12 +87,15 @@ export const createVolume = {
       checkField("multipath", "Its hosts run multipathing"),
     ],
     async plan({ name, wanted, replicas, serviceClass, cacheMode, diskClass, open, multipath }) {
+      // Naming the one copy of a single server would keep the volume from getting another when a server joins.
+      const isOnlyChoice = replicas === "1" && (await get("/v1/volume-defaults")).replicas === 1;
+      const copies = !isOnlyChoice && { replicas: Number(replicas) };
       const pinned = diskClass !== "any" && { diskClass };
       const sizeBytes = volumeSize(await parseSize(wanted), 512);
       const { promised, warnings } = await promising(sizeBytes * replicas);
       const flags = {
         size: exactSize(sizeBytes),
-        replicas,
+        replicas: copies && replicas,
         "service-class": serviceClass !== "default" && serviceClass,
         "cache-mode": cacheMode,
         "disk-class": pinned && diskClass,
@@ -104,8 +107,7 @@ export const createVolume = {
         warnings,
         notes: [replicas === "1" && "With one copy, the volume is unavailable while any of its servers is down."],
         command: ["volume", "create", name, flags],
-        run: () =>
-          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, cacheMode, ...pinned, ...(open && { open }) }),
+        run: () => create({ name, sizeBytes, ...copies, serviceClass, multipath, cacheMode, ...pinned, ...(open && { open }) }),
       };
     },
   }),
@@ -363,16 +365,22 @@ export const setReplicas = {
       ],
       async plan(values) {
         const wanted = { replicas: Number(values.replicas), minInSync: Number(values.minInSync) };
-        if (wanted.minInSync > wanted.replicas) throw new Error("The minimum in sync can't be more than the copies.");
+        // Unless somebody has chosen the minimum, the server lets it follow the copies.
+        const isChosen = wanted.minInSync !== volume.minInSync;
+        if (isChosen && wanted.minInSync > wanted.replicas)
+          throw new Error("The minimum in sync can't be more than the copies.");
         const added = wanted.replicas - volume.replicas;
         const { promised, warnings } = await promising(added * volume.sizeBytes);
         return {
           numbers: [
-            ...counts(wanted),
+            ...counts(wanted).slice(0, isChosen ? 2 : 1),
             ["Used by all copies", size(data * volume.replicas), size(data * wanted.replicas)],
             promised,
           ],
-          notes: [added > 0 && `${size(added * data)} is copied while the volume stays in use.`],
+          notes: [
+            added > 0 && `${size(added * data)} is copied while the volume stays in use.`,
+            added !== 0 && !isChosen && "Unless it was chosen, the minimum in sync is 2 with three copies, and otherwise 1.",
+          ],
           warnings: [
             ...warnings,
             added < 0 && wanted.replicas === 1 && "With one copy, a lost disk means lost data.",
@@ -380,9 +388,9 @@ export const setReplicas = {
             volume.relatives &&
               `It shares its copies with ${many(volume.relatives.count, "related volume")}, which change with it.`,
           ],
-          command: ["volume", "set", name, { replicas: wanted.replicas, "min-in-sync": wanted.minInSync }],
+          command: ["volume", "set", name, { replicas: wanted.replicas, "min-in-sync": isChosen && wanted.minInSync }],
           async run() {
-            const changed = await send("PATCH", `/v1/volumes/${name}`, wanted);
+            const changed = await send("PATCH", `/v1/volumes/${name}`, isChosen ? wanted : { replicas: wanted.replicas });
             return {
               text: `${name} is set to ${many(changed.replicas, "copy", "copies")}.`,
               numbers: counts(changed),
