@@ -236,7 +236,7 @@ public final class VolumeTargets implements LunPresenter {
             disk.volume().fixed().blockBytes(),
             units.open(disk.id(), disk.unitName(), lost.fence(opened.lineage(), disk.nexuses())),
             work);
-    if (disk.volume().status().hadOtherCacheMode()) {
+    if (disk.volume().status().mayHaveHadNoCache()) {
       device.noteOtherCacheMode();
     }
     device.cacheBy(CacheMode.of(disk.volume().live()));
@@ -362,11 +362,15 @@ public final class VolumeTargets implements LunPresenter {
       publish(now, Objects.requireNonNull(targets.find(target), target).opening());
     }
     CacheMode mode = CacheMode.of(now.volume().live());
+    // This server may skip a change that was undone at once, and a server of 0.8 records none.
+    unit(now)
+        .map(Unit::disk)
+        .filter(disk -> now.volume().status().mayHaveHadNoCache() || disk.cacheMode() != mode)
+        .ifPresent(DiskDeviceServer::noteOtherCacheMode);
     unit(now)
         .filter(unit -> unit.disk().cacheMode() != mode)
         .ifPresent(
             unit -> {
-              unit.disk().noteOtherCacheMode();
               unit.disk().cacheBy(mode);
               settleMarks(unit);
             });

@@ -67,6 +67,14 @@ public record VolumeStatus(
     return new VolumeStatus(name, name, "", false, 0, null, null, false);
   }
 
+  /**
+   * Whether a host may know the volume from a time when it had no write cache. The trash forgets
+   * that a host has turned the cache off.
+   */
+  public boolean mayHaveHadNoCache() {
+    return hadOtherCacheMode || restores > 0;
+  }
+
   public VolumeStatus withOrigin(String from) {
     return new VolumeStatus(
         key, target, from, isProtected, restores, deletion, copy, hadOtherCacheMode);

@@ -197,11 +197,6 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
     return change(seen.name(), now -> now.id().equals(seen.id()), changes);
   }
 
-  @Override
-  public Optional<Volume> changeIfUnchanged(Volume seen, JsonNode changes) {
-    return change(seen.name(), seen::equals, changes);
-  }
-
   private Optional<Volume> change(VolumeName name, Predicate<Volume> isMeant, JsonNode changes) {
     return Znodes.retrying(
         "change volume '" + name + "'",
@@ -232,6 +227,11 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
               "a volume's replicas, min-in-sync, disk class and compression change together with those of its linked clones, so remove labels from these, or delete some and purge them from the trash");
           return Optional.of(changed.written());
         });
+  }
+
+  @Override
+  public Optional<Volume> changeIfUnchanged(Volume seen, JsonNode changes) {
+    return change(seen.name(), seen::equals, changes);
   }
 
   private List<CuratorOp> changesOfRelatives(Volume before, Volume after) throws Exception {
