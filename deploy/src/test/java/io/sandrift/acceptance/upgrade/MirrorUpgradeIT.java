@@ -158,32 +158,6 @@ class MirrorUpgradeIT {
     OldSnapshots.add(east, old, snapshots);
   }
 
-<<<<<<< HEAD
-  @Test
-  void aSiteOfThePreviousReleaseIsPairedAgainAfterAllServersWereReplaced() throws Exception {
-    restart(east, ClassArchive.options());
-    Sandrift.runHere(east.liveAdmin(), 0, "volume replicas db 1");
-    east.join("server-2");
-    assertThat(Sandrift.runHere(east.liveAdmin(), 0, "server remove server-1"))
-        .contains("Warning: paired site 'west'", "mirror pair east TOKEN --as west --replace");
-    east.server(1).stop();
-
-    String token =
-        Sandrift.runHere(east.liveAdmin(), 0, "mirror token --replace west")
-            .lines()
-            .findFirst()
-            .orElseThrow();
-    previous(west, "mirror pair east " + token + " --as west --replace");
-
-    new TestVolume(east.server(2).url("db")).write(2, 0, MIB);
-    west.awaitOutput("mirror status", "shop +\\w+ +\\w+ +ok", Sandrift.DEADLINE);
-    current(east, "mirror demote shop --force");
-    previous(west, "mirror promote shop");
-    volume(west).assertHolds(2, 0, MIB);
-  }
-
-=======
->>>>>>> main
   private static void switchOver(RunningCluster from, RunningCluster to) throws Exception {
     current(to, "mirror sync shop");
     for (RunningCluster site : List.of(from, to)) {
