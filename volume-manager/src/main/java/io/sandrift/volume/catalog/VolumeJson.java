@@ -30,7 +30,15 @@ final class VolumeJson {
 
   /** The fields that {@link #addStatus} writes. The field {@code name} holds the key. */
   private static final List<String> OF_STATUS =
-      List.of("shownName", "target", "protected", "deletion", "copy", "origin", "restores");
+      List.of(
+          "shownName",
+          "target",
+          "protected",
+          "deletion",
+          "copy",
+          "origin",
+          "restores",
+          "hadOtherCacheMode");
 
   /** The format of all other volumes, which all versions read. */
   private static final int PLAIN = 1;
@@ -65,7 +73,7 @@ final class VolumeJson {
 
   private static byte[] over(ObjectNode added, ObjectNode object) {
     VolumeProperties.ALL.forEach(property -> added.remove(property.field()));
-    added.remove(List.of("format", "id", "name", "created", Labels.FIELD));
+    added.remove(List.of("format", "id", "name", "created", Labels.FIELD, RequestedCopies.FIELD));
     added.remove(OF_STATUS);
     return bytes(object.setAll(added));
   }
@@ -90,7 +98,7 @@ final class VolumeJson {
       }
     }
     addStatus(object, volume);
-    return object.setAll(properties.retain(Labels.FIELD));
+    return object.setAll(properties.retain(Labels.FIELD, RequestedCopies.FIELD));
   }
 
   private static void addStatus(ObjectNode object, Volume volume) {
@@ -100,6 +108,9 @@ final class VolumeJson {
     }
     if (status.restores() > 0) {
       object.put("restores", status.restores());
+    }
+    if (status.hadOtherCacheMode()) {
+      object.put("hadOtherCacheMode", true);
     }
     if (!volume.name().equals(status.key())
         || !status.target().equals(status.key())
@@ -128,7 +139,8 @@ final class VolumeJson {
         object.has("deletion")
             ? Json.MAPPER.treeToValue(object.get("deletion"), VolumeStatus.Deletion.class)
             : null,
-        object.has("copy") ? Json.MAPPER.treeToValue(object.get("copy"), PendingCopy.class) : null);
+        object.has("copy") ? Json.MAPPER.treeToValue(object.get("copy"), PendingCopy.class) : null,
+        object.path("hadOtherCacheMode").asBoolean());
   }
 
   private static byte[] bytes(JsonNode object) {

@@ -229,6 +229,11 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
         });
   }
 
+  @Override
+  public Optional<Volume> changeIfUnchanged(Volume seen, JsonNode changes) {
+    return change(seen.name(), seen::equals, changes);
+  }
+
   private List<CuratorOp> changesOfRelatives(Volume before, Volume after) throws Exception {
     boolean changesCompression = !before.live().compression().equals(after.live().compression());
     if (before.live().replicas() == after.live().replicas()
