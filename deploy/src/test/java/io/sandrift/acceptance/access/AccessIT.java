@@ -91,7 +91,8 @@ class AccessIT {
             "--user",
             "mallory",
             "--initiator",
-            "iqn.2026-11.mallory*");
+            "iqn.2026-11.mallory*",
+            "--disconnect");
     assertThat(list).contains("mallory, for iqn.2026-11.mallory* alone");
     for (Server server : cluster.servers()) {
       await().atMost(TIMEOUT).until(() -> access(server).has("chapInitiators"));
@@ -122,12 +123,13 @@ class AccessIT {
   }
 
   @Test
-  void aDenialListsTheRemainingSessionsAndEndsThemIfAsked() throws Exception {
+  void aDenialListsTheKeptSessionsAndEndsThemIfAsked() throws Exception {
     String denied = "iqn.2026-11.com.example:leaver";
     try (RawLogin leaver = RawLogin.to(cluster.server(2).portal(), TARGET, denied, 9, ALICE);
         RawLogin other = login(1, 10, ALICE)) {
       assertThat(other.status()).isEqualTo(LoginStatus.SUCCESS);
-      String told = cluster.sandrift("access", "deny", "guarded", "--initiator", denied);
+      String told =
+          cluster.sandrift("access", "deny", "guarded", "--initiator", denied, "--keep-sessions");
       assertThat(told).contains("Still there", denied + " from 127.0.0.1");
       assertThat(told).doesNotContain(HOST);
       assertThat(leaver.isClosedWithin(500)).isFalse();

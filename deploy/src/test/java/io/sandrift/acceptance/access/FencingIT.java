@@ -291,7 +291,7 @@ class FencingIT {
     Server hung = cluster.server(3);
     RawLogin old = login(hung, "outlived", HOST);
     write(old, 0, 1);
-    cluster.sandrift("access", "close", "outlived");
+    cluster.sandrift("access", "close", "outlived", "--keep-sessions");
 
     hung.pause();
     old.begin(writeCommand(0), filled(2));

@@ -41,7 +41,7 @@ class AdmissionIT {
   void aSessionThatOutlivesItsRuleKeepsAnAttachmentOut() throws Exception {
     try (RawLogin old = RawLogin.to(server.portal, create("outlived"), HOST)) {
       assertThat(old.status()).isEqualTo(LoginStatus.SUCCESS);
-      server.run("access close outlived");
+      server.run("access close outlived --keep-sessions");
 
       assertThat(server.run(ExitCode.CONFLICT, "attachment create outlived node")).contains(HOST);
     }

@@ -91,6 +91,7 @@ final class ServedSessions {
         session.counters().bytesWritten(),
         movingTo == null ? null : movingTo.value(),
         each.why(),
-        identity.user());
+        identity.user(),
+        session.loginRefusal().orElse(null));
   }
 }

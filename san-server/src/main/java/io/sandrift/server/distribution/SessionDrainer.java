@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves sessions off this server. It moves all of them while the server is drained or set aside as
  * slow, and otherwise those of hosts to which its network path is faulty. Sessions are moved a few
- * at a time, and relayed clients are redirected to their servers. Confined to the {@code
- * distribution} thread.
+ * at a time, and relayed clients are redirected to their servers. {@link UnmovableSessions} stay.
+ * Confined to the {@code distribution} thread.
  */
 final class SessionDrainer {
 
@@ -112,6 +112,9 @@ final class SessionDrainer {
     for (ServedSessions.Served each : served.all()) {
       if (!handover.canBeginMove()) {
         break;
+      }
+      if (each.session().loginRefusal().isPresent()) {
+        continue;
       }
       if (each.target().multipath()) {
         if (isEmptied && !recentlyChecked.contains(each.id()) && !waitsForRelease(each)) {

@@ -143,6 +143,10 @@ final class SessionHandover {
     if (to.equals(environment.self())) {
       return refused(id, "it is at " + to + " already");
     }
+    Optional<DistributionMessages.Moved> shutOut = refusedLogin(session);
+    if (shutOut.isPresent()) {
+      return CompletableFuture.completedFuture(shutOut.get());
+    }
     if (!canBeginMove()) {
       return refused(id, moves.size() + " moves are in progress; try again");
     }
@@ -184,15 +188,23 @@ final class SessionHandover {
             valid);
     rpc.askAll(
             environment.members(), DistributionMessages.MOVING, notification, NOTIFICATION_TIMEOUT)
-        .thenRunAsync(() -> askForLogout(move), thread)
+        // The access list may have changed since the move began.
+        .thenRunAsync(
+            () ->
+                refusedLogin(move.session())
+                    .ifPresentOrElse(refusal -> end(move, refusal), () -> askForLogout(move)),
+            thread)
         .exceptionally(FaultHandler::endOfChain);
   }
 
   /**
    * Makes a session log in again, by the method that its initiator tolerates. The session is
-   * dropped at the deadline.
+   * dropped at the deadline. A session whose login would be refused is left alone.
    */
   void askForLogout(Session session) {
+    if (session.loginRefusal().isPresent()) {
+      return;
+    }
     if (MoveMethod.forSession(session.identity(), lostAfterLogout.keySet()) == MoveMethod.DROP) {
       session.dropWithNotice("it is to log in again");
       return;
@@ -323,6 +335,12 @@ final class SessionHandover {
   static DistributionMessages.Moved conflict(String session, String why) {
     return DistributionMessages.Moved.not(
         TransferException.Reason.CONFLICT, session + " can't be moved: " + why);
+  }
+
+  /** The answer for a session whose host couldn't log in again; empty if it could. */
+  private static Optional<DistributionMessages.Moved> refusedLogin(Session session) {
+    String id = session.identity().id();
+    return session.loginRefusal().map(why -> conflict(id, UnmovableSessions.explanation(id, why)));
   }
 
   private static CompletableFuture<DistributionMessages.Moved> refused(String session, String why) {

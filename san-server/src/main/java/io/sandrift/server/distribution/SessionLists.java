@@ -129,6 +129,13 @@ public final class SessionLists {
                     page.slice().elements().stream().sorted(order).toList(), page.silent()));
   }
 
+  /** Returns the sessions of one server, without asking the others; none if it doesn't answer. */
+  public CompletableFuture<List<SessionInfo>> listAt(ServerId server) {
+    return fetch(server, SessionQuery.ALL, "", Integer.MAX_VALUE)
+        .thenApply(PageResponse::sessions)
+        .exceptionally(silent -> List.of());
+  }
+
   /** Returns the number of sessions of each server that answers. */
   public CompletableFuture<Map<ServerId, Integer>> counts() {
     return page(SessionQuery.ALL, "", 0, 0).thenApply(SessionPage::counts);

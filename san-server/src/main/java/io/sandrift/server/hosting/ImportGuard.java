@@ -7,6 +7,7 @@ import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.login.Credentials;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.net.InetAddress;
@@ -65,6 +66,11 @@ public final class ImportGuard implements TargetGuard {
   @Override
   public @Nullable Authentication authentication(Target target, String initiator) {
     return other.authentication(target, initiator);
+  }
+
+  @Override
+  public boolean accepts(Target target, Credentials earlier) {
+    return other.accepts(target, earlier);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.TargetGuard;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.login.Credentials;
 import io.sandrift.volume.catalog.VolumeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -71,5 +72,13 @@ public final class VolumeGuard implements TargetGuard {
         .apply(target.name())
         .map(volume -> lists.authentication(volume, initiator, target.authentication()))
         .orElse(null);
+  }
+
+  @Override
+  public boolean accepts(Target target, Credentials earlier) {
+    return volumes
+        .apply(target.name())
+        .filter(volume -> lists.accepts(volume, lists.of(volume), earlier, target.authentication()))
+        .isPresent();
   }
 }

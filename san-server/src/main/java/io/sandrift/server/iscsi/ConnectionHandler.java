@@ -534,6 +534,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       admit(ctx, completed);
       return;
     }
+    if (target != null) {
+      created.checkLoginBy(environment.loginRefusal(identity, target));
+    }
     if (opened != null) {
       created.attach(opened.device());
     }
@@ -543,7 +546,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     write(ctx, completed.withSession(identity.tsih(), created.maxCmdSn()).response());
     if (target != null && !target.equals(server.directory().find(target.name()))) {
       created.drop("the target was withdrawn meanwhile");
-    } else if (target != null && !environment.admits(target, identity.initiatorName())) {
+    } else if (created.loginRefusal().isPresent()) {
       // Whoever changed the access list during the login couldn't see this session yet.
       created.drop("the access list has changed during the login");
     }
@@ -563,7 +566,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     } else {
       server.distribution().began(created);
       // Only now: a change of the access list finds the session listed, or is seen here.
-      if (target != null && !environment.admits(target, identity.initiatorName())) {
+      if (created.loginRefusal().isPresent()) {
         created.drop("the volume's access list has changed during the login");
       }
       line()

@@ -4,18 +4,22 @@ import io.netty.channel.Channel;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.login.Credentials;
 import io.sandrift.server.iscsi.login.LoginEnvironment;
 import io.sandrift.server.iscsi.login.LoginQuery;
 import io.sandrift.server.iscsi.login.TargetLookup;
 import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.scsi.task.HostKind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,8 +180,18 @@ final class PortalEnvironment implements LoginEnvironment {
     return asked != null && HostKind.of(asked.initiatorName().value()) == HostKind.ESXI;
   }
 
-  boolean admits(Target target, String initiator) {
-    return guard.admits(target, initiator, client());
+  /** See {@link Session#loginRefusal}; call it after the login has authenticated. */
+  Supplier<Optional<String>> loginRefusal(SessionIdentity identity, Target target) {
+    InetAddress address = client();
+    Credentials presented = new Credentials(identity.initiatorName(), identity.user(), required);
+    return () -> {
+      if (!guard.admits(target, presented.initiator(), address)) {
+        return Optional.of("the volume's access list keeps the host out");
+      }
+      return guard.accepts(target, presented)
+          ? Optional.empty()
+          : Optional.of("the volume's CHAP users or secrets have changed since the host's login");
+    };
   }
 
   /** See {@link Host#rights}; call it after the login has authenticated. */

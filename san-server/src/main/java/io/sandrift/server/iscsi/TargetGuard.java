@@ -1,12 +1,13 @@
 package io.sandrift.server.iscsi;
 
 import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.login.Credentials;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which initiators may see and use a target. Called for each login and each SendTargets, on
- * the connection's event loop: must not block.
+ * the connection's event loop, and for established sessions on any thread: must not block.
  */
 public interface TargetGuard {
 
@@ -46,6 +47,12 @@ public interface TargetGuard {
    * login.
    */
   @Nullable Authentication authentication(Target target, String initiator);
+
+  /** Whether a login with the credentials of an earlier one would pass the authentication now. */
+  default boolean accepts(Target target, Credentials earlier) {
+    Authentication needed = authentication(target, earlier.initiator());
+    return needed != null && needed.accepts(earlier);
+  }
 
   /** The authentication required for discovery. */
   Authentication discovery();

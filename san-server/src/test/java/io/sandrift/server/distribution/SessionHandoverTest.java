@@ -129,6 +129,44 @@ class SessionHandoverTest {
   }
 
   @Test
+  @Tag("S8")
+  void noMoveBeginsIfTheLoginWouldBeRefused() {
+    SessionOfTest session = session();
+    session.session.checkLoginBy(() -> Optional.of("the list denies it"));
+
+    assertThat(ended(move(session, B)).detail()).contains("the list denies it");
+    assertThat(peers.calls).isEmpty();
+    assertThat(session.wasTold()).isFalse();
+  }
+
+  @Test
+  @Tag("S8")
+  void aMoveEndsIfTheLoginIsRevokedBeforeTheLogoutRequest() {
+    SessionOfTest session = session();
+    peers.answer(
+        B,
+        DistributionMessages.RESERVE,
+        asked -> {
+          session.session.checkLoginBy(() -> Optional.of("the list denies it"));
+          return DistributionMessages.Done.OK;
+        });
+
+    assertThat(ended(move(session, B)).detail()).contains("the list denies it");
+    assertThat(session.wasTold()).isFalse();
+  }
+
+  @Test
+  @Tag("S8")
+  void aHostWhoseLoginWouldBeRefusedIsNotAskedToLogInAgain() {
+    SessionOfTest session = session();
+    session.session.checkLoginBy(() -> Optional.of("the list denies it"));
+
+    handover.askForLogout(session.session);
+
+    assertThat(session.wasTold()).isFalse();
+  }
+
+  @Test
   @Tag("M5")
   void theSessionStaysIfTheDestinationReservesNoPlace() {
     peers.answer(

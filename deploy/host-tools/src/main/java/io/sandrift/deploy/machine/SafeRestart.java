@@ -124,6 +124,7 @@ final class SafeRestart {
 
   private List<String> obstaclesToBegin() {
     StopCheck check = StopCheck.ask(client, id);
+    requireMovableSessions(check.server());
     if (check.obstacles().isEmpty() && !check.costs().isEmpty() && !allowsPause) {
       // A copy may have caught up between the two requests.
       if (!StopCheck.ask(client, id).costs().equals(check.costs())) {
@@ -148,6 +149,7 @@ final class SafeRestart {
           Json.MAPPER.createObjectNode().put("seconds", MAINTENANCE.toSeconds()));
     }
     StopCheck check = StopCheck.ask(client, id);
+    requireMovableSessions(check.server());
     List<String> obstacles = new ArrayList<>(check.obstacles());
     if (!allowsPause) {
       obstacles.addAll(check.costs());
@@ -156,6 +158,14 @@ final class SafeRestart {
       obstacles.add("sessions are moving to other servers, or a multipath host has no other path");
     }
     return obstacles;
+  }
+
+  /** A host that can't log in again wouldn't only pause, so {@code --allow-pause} doesn't apply. */
+  private static void requireMovableSessions(ServerView server) {
+    String unmovable = server.unmovableSessions();
+    if (unmovable != null) {
+      throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(unmovable));
+    }
   }
 
   /** Leaves the server as an administrator had set it. */

@@ -6,9 +6,11 @@ import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.Drain;
+import io.sandrift.server.distribution.UnmovableSessions;
 import io.sandrift.volume.api.operations.OperationState;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Presents the servers that are draining or drained as entries of {@code /v1/operations}. The drain
@@ -61,23 +63,38 @@ final class DrainOperations implements OperationSource {
     Map<ServerId, Integer> sessions = DistributionCalls.answerTo(distribution.lists().counts());
     return draining.entrySet().stream()
         .map(
-            each ->
-                new Drained(
-                    each.getKey(), each.getValue(), sessions.getOrDefault(each.getKey(), 0)))
+            each -> {
+              int left = sessions.getOrDefault(each.getKey(), 0);
+              return new Drained(
+                  each.getKey(),
+                  each.getValue(),
+                  left,
+                  left == 0 ? null : unmovableSessions(distribution, each.getKey()));
+            })
         .toList();
+  }
+
+  /** Says which sessions a drain can't move off a server, and what to do; null if there is none. */
+  static @Nullable String unmovableSessions(Distribution distribution, ServerId server) {
+    return UnmovableSessions.among(DistributionCalls.answerTo(distribution.lists().listAt(server)))
+        .orElse(null);
   }
 
   /**
    * A server that is being emptied.
    *
    * @param sessions that it still serves
+   * @param unmovable see {@link #unmovableSessions}
    */
-  record Drained(ServerId server, Drain drain, long sessions) {
+  record Drained(ServerId server, Drain drain, long sessions, @Nullable String unmovable) {
 
     String words() {
       return sessions == 0
           ? server + " serves no sessions and takes no new ones"
-          : sessions + " sessions are left at " + server;
+          : sessions
+              + " sessions are left at "
+              + server
+              + (unmovable == null ? "" : "; " + unmovable);
     }
   }
 }

@@ -285,7 +285,8 @@ public final class ServersResource implements AdminResource {
             names(lost, mostNames),
             waiting.size(),
             names(waiting, mostNames),
-            jointStopCost));
+            jointStopCost,
+            view.sessions() == 0 ? null : DrainOperations.unmovableSessions(distribution, server)));
   }
 
   private static List<String> names(List<VolumeName> volumes, int maxNames) {

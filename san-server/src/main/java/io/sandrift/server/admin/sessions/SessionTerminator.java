@@ -3,8 +3,10 @@ package io.sandrift.server.admin.sessions;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.DistributionCalls;
+import io.sandrift.server.distribution.ClusterSessions;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.iscsi.access.Attachment;
@@ -33,6 +35,12 @@ public final class SessionTerminator {
   /** See {@link Disconnects#syncAccessLists}. */
   public void spreadAccessLists() {
     disconnects.syncAccessLists();
+  }
+
+  /** The sessions of a volume and of its snapshots, and the servers that don't answer. */
+  public ClusterSessions sessionsOf(Volume volume) {
+    return DistributionCalls.answerTo(
+        distribution.lists().listAll(SessionQuery.ofVolume(volume.status().target().value())));
   }
 
   /**

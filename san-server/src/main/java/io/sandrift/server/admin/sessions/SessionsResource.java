@@ -219,6 +219,9 @@ public final class SessionsResource implements AdminResource {
             .put("bytesRead", session.bytesRead())
             .put("bytesWritten", session.bytesWritten())
             .put("movingTo", session.movingTo());
+    if (session.loginRefusal() != null) {
+      view.put("loginRefusal", session.loginRefusal());
+    }
     @Nullable Assignment why = session.why();
     view.set("why", why == null ? null : view(why));
     return zones.addTo(view, session);

@@ -11,47 +11,74 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.distribution.ClusterSessions;
-import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
-import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.AccessRule;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.CopyPass;
+import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves {@code /v1/volumes/{name}/access}: manages a volume's access list and CHAP credentials,
  * which decide who may log in. Stored secrets are never returned.
+ *
+ * <p>A change that revokes the login of a current session needs the caller's choice. Ending the
+ * session loses what its host has cached, and keeping it leaves a revoked host with the data.
  */
 public final class AccessResource implements AdminResource {
+
+  private static final String DISCONNECT = "disconnect";
+  private static final String KEEP = "keepSessions";
+
+  /** What happens to the sessions whose logins the changed list refuses. */
+  private enum Choice {
+    /** The change is refused if there is any. */
+    NONE,
+    DISCONNECT,
+    KEEP;
+
+    static Choice of(boolean disconnects, boolean keeps) {
+      if (disconnects && keeps) {
+        throw new Problem(422, "give either 'disconnect' or 'keepSessions', not both");
+      }
+      return disconnects ? DISCONNECT : keeps ? KEEP : NONE;
+    }
+
+    /** A change that only admits more hosts revokes nothing, and so needs no choice. */
+    Choice orKeepIf(boolean onlyAdmits) {
+      return this == NONE && onlyAdmits ? KEEP : this;
+    }
+  }
 
   private final VolumeCatalog catalog;
   private final AccessLists lists;
   private final ZooKeeperStatus coordination;
-  private final Distribution distribution;
+  private final RevokedSessions revocations;
   private final SessionTerminator ending;
 
+  /**
+   * @param usual the authentication required for volumes without CHAP users of their own
+   */
   public AccessResource(
       VolumeCatalog catalog,
       AccessLists lists,
       ZooKeeperStatus coordination,
-      Distribution distribution,
+      Authentication usual,
       SessionTerminator ending) {
     this.catalog = Objects.requireNonNull(catalog);
     this.lists = Objects.requireNonNull(lists);
     this.coordination = Objects.requireNonNull(coordination);
-    this.distribution = Objects.requireNonNull(distribution);
+    this.revocations = new RevokedSessions(lists, usual, ending);
     this.ending = Objects.requireNonNull(ending);
   }
 
@@ -78,13 +105,9 @@ public final class AccessResource implements AdminResource {
 
   private void open(Exchange exchange) {
     Volume volume = volume(exchange);
-    RequestBody body = exchange.body("open", "disconnect");
+    RequestBody body = exchange.body("open", DISCONNECT, KEEP);
     boolean open = body.bool("open", true);
-    answer(
-        exchange,
-        volume,
-        body.bool("disconnect", false),
-        () -> lists.change(volume.id(), list -> list.opened(open)));
+    change(exchange, volume, choice(body).orKeepIf(open), list -> list.opened(open));
   }
 
   /**
@@ -107,72 +130,67 @@ public final class AccessResource implements AdminResource {
 
   private void put(Exchange exchange) {
     Volume volume = volume(exchange);
-    RequestBody body = exchange.body("allow", "initiator", "network", "disconnect");
-    answer(
-        exchange,
-        volume,
-        body.bool("disconnect", false),
-        () -> {
-          AccessRule rule =
-              new AccessRule(
-                  body.bool("allow", true), body.text("initiator", ""), body.text("network", ""));
-          return lists.change(volume.id(), list -> list.with(rule));
-        });
+    RequestBody body = exchange.body("allow", "initiator", "network", DISCONNECT, KEEP);
+    AccessRule rule =
+        rule(body.bool("allow", true), body.text("initiator", ""), body.text("network", ""));
+    change(exchange, volume, choice(body).orKeepIf(rule.isAllowed()), list -> list.with(rule));
   }
 
   private void remove(Exchange exchange) {
     Volume volume = volume(exchange);
-    answer(
-        exchange,
-        volume,
-        exchange.flag("disconnect"),
-        () -> {
-          AccessRule rule =
-              new AccessRule(
-                  true,
-                  exchange.parameter("initiator").orElse(""),
-                  exchange.parameter("network").orElse(""));
-          return lists.change(volume.id(), list -> list.without(rule));
-        });
+    AccessRule rule =
+        rule(
+            true,
+            exchange.parameter("initiator").orElse(""),
+            exchange.parameter("network").orElse(""));
+    lists.reread(volume.id());
+    boolean removesAllowance = lists.of(volume.id()).rules().contains(rule);
+    change(
+        exchange, volume, choice(exchange).orKeepIf(!removesAllowance), list -> list.without(rule));
+  }
+
+  private static AccessRule rule(boolean isAllowed, String initiator, String network) {
+    return Problem.checked(422, () -> new AccessRule(isAllowed, initiator, network));
   }
 
   private void chap(Exchange exchange, boolean isTarget) {
     Volume volume = volume(exchange);
     RequestBody body =
-        isTarget ? exchange.body("user", "secret") : exchange.body("user", "secret", "initiators");
+        isTarget
+            ? exchange.body("user", "secret", DISCONNECT, KEEP)
+            : exchange.body("user", "secret", "initiators", DISCONNECT, KEEP);
     boolean isTied = body.has("initiators");
     if (!(isTied && !body.has("secret")) && body.text("secret").matches("(?s).*[\r\n]")) {
       throw new Problem(
           422, "the secret ends in a line break, which no initiator can be told; send it without");
     }
-    answer(
-        exchange,
-        volume,
-        () ->
-            isTied
-                ? lists.chap(
-                    volume.id(),
-                    body.text("user"),
-                    body.has("secret") ? body.text("secret") : null,
-                    body.texts("initiators").stream().map(InitiatorPattern::new).toList())
-                : lists.chap(volume.id(), body.text("user"), body.text("secret"), isTarget));
+    UnaryOperator<AccessList> change =
+        Problem.checked(
+            422,
+            () ->
+                isTied
+                    ? lists.chapChange(
+                        volume.id(),
+                        body.text("user"),
+                        body.has("secret") ? body.text("secret") : null,
+                        body.texts("initiators").stream().map(InitiatorPattern::new).toList())
+                    : lists.chapChange(
+                        volume.id(), body.text("user"), body.text("secret"), isTarget));
+    change(exchange, volume, choice(body), change);
   }
 
   private void endChap(Exchange exchange, boolean isTarget) {
     Volume volume = volume(exchange);
     String user = exchange.parameter("user").orElse("");
-    answer(exchange, volume, () -> lists.chap(volume.id(), user, null, isTarget));
+    change(exchange, volume, choice(exchange), lists.chapChange(volume.id(), user, null, isTarget));
   }
 
-  private void answer(Exchange exchange, Volume volume, Supplier<AccessList> change) {
-    exchange.answer(view(volume, apply(exchange, volume, change)));
+  private static Choice choice(RequestBody body) {
+    return Choice.of(body.bool(DISCONNECT, false), body.bool(KEEP, false));
   }
 
-  private AccessList apply(Exchange exchange, Volume volume, Supplier<AccessList> change) {
-    AccessList before = lists.of(volume.id());
-    AccessList after = Problem.checked(422, change);
-    exchange.changed(audited(volume, before), audited(volume, after));
-    return after;
+  private static Choice choice(Exchange exchange) {
+    return Choice.of(exchange.flag(DISCONNECT), exchange.flag(KEEP));
   }
 
   /**
@@ -186,45 +204,35 @@ public final class AccessResource implements AdminResource {
     return mutual == null ? view : view.put("mutualSecret", mutual.sealed());
   }
 
-  /**
-   * Answers an access list change with the sessions that it no longer admits but that remain, since
-   * the list is checked only at login. Ends them on request.
-   */
-  private void answer(
-      Exchange exchange, Volume volume, boolean disconnects, Supplier<AccessList> change) {
-    AccessList list = apply(exchange, volume, change);
-    if (disconnects) {
-      ending.spreadAccessLists();
+  /** Changes the list, and answers with the revoked sessions that were ended, or that remain. */
+  private void change(
+      Exchange exchange, Volume volume, Choice choice, UnaryOperator<AccessList> change) {
+    lists.reread(volume.id());
+    AccessList before = lists.of(volume.id());
+    if (choice == Choice.NONE) {
+      revocations.requireNone(volume, before, Problem.checked(422, () -> change.apply(before)));
     }
-    ClusterSessions survey =
-        DistributionCalls.answerTo(
-            distribution.lists().listAll(SessionQuery.ofVolume(volume.status().target().value())));
-    List<SessionInfo> remaining =
-        new ArrayList<>(
-            survey.sessions().stream().filter(session -> !isAdmitted(volume, session)).toList());
+    AccessList after = Problem.checked(422, () -> lists.change(volume.id(), change));
+    exchange.changed(audited(volume, before), audited(volume, after));
+    ending.spreadAccessLists();
+    ClusterSessions revoked = revocations.find(volume, before, after);
+    List<SessionInfo> remaining = new ArrayList<>(revoked.sessions());
 
-    ObjectNode view = view(volume, list);
-    if (disconnects) {
+    ObjectNode view = view(volume, after);
+    // Without a choice, these are sessions that have begun since the check.
+    if (choice == Choice.DISCONNECT || (choice == Choice.NONE && !remaining.isEmpty())) {
       List<SessionInfo> ended =
           ending.end(
               volume,
               remaining,
-              survey.silent(),
-              "the volume's access list keeps the initiator out");
+              revoked.silent(),
+              "the volume's access list no longer allows its login");
       remaining.removeAll(ended);
       view.set("disconnected", sessions(ended));
     }
     view.set("sessions", sessions(remaining));
-    SessionsResource.addMissingServers(view, survey.silent());
+    SessionsResource.addMissingServers(view, revoked.silent());
     exchange.answer(view);
-  }
-
-  private boolean isAdmitted(Volume volume, SessionInfo session) {
-    // One without an address is just ending.
-    return session
-        .initiatorAddress()
-        .map(from -> lists.admits(volume.id(), session.client(), from))
-        .orElse(true);
   }
 
   private static ArrayNode sessions(List<SessionInfo> sessions) {

@@ -14,6 +14,8 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionsResource;
+import io.sandrift.server.distribution.ClusterSessions;
+import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -22,6 +24,7 @@ import io.sandrift.server.iscsi.access.AttachmentConflict;
 import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -61,6 +64,9 @@ public final class AttachmentsResource implements AdminResource {
           .forEach(view.putArray("portals")::add);
     }
   }
+
+  /** Idle hosts ping every 5 s. */
+  private static final Duration MAX_ACTIVE_SILENCE = Duration.ofSeconds(10);
 
   private final Function<Exchange, Volume> volumes;
   private final AccessLists lists;
@@ -161,7 +167,50 @@ public final class AttachmentsResource implements AdminResource {
 
   private void attach(
       Exchange exchange, Volume volume, Attachment wanted, @Nullable String secret) {
-    confirm(exchange, volume, lists.attach(volume.id(), wanted, secret));
+    Optional<Attachment> rekeyed = withOtherSecret(volume, wanted.host(), secret);
+    rekeyed.ifPresent(earlier -> requireInactive(volume, earlier));
+    Attachment attached = lists.attach(volume.id(), wanted, secret);
+    rekeyed.ifPresent(earlier -> endSessions(volume, earlier));
+    confirm(exchange, volume, attached);
+  }
+
+  /** The host's attachment, if this secret would replace the one that it has. */
+  private Optional<Attachment> withOtherSecret(
+      Volume volume, String host, @Nullable String secret) {
+    if (secret == null) {
+      return Optional.empty();
+    }
+    lists.reread(volume.id());
+    return lists
+        .of(volume.id())
+        .attachments()
+        .ofHost(host)
+        .filter(own -> !lists.hasSecret(volume.id(), own, secret));
+  }
+
+  /** A host that has restarted may have a new secret, and old sessions that nobody uses. */
+  private void requireInactive(Volume volume, Attachment attachment) {
+    if (hosts.poll(volume.id()).contacts().stream()
+        .filter(contact -> contact.initiator().equals(attachment.initiator()))
+        .anyMatch(contact -> contact.silentMillis() < MAX_ACTIVE_SILENCE.toMillis())) {
+      throw new Problem(
+          409,
+          "volume-in-use",
+          "host '%2$s' is logged in to volume '%1$s' without this secret; log it out first, or shut it out with 'sandrift attachment delete %1$s %2$s'"
+              .formatted(volume.name(), attachment.host()));
+    }
+  }
+
+  private void endSessions(Volume volume, Attachment attachment) {
+    ending.spreadAccessLists();
+    ClusterSessions all = ending.sessionsOf(volume);
+    List<SessionInfo> own =
+        all.sessions().stream()
+            .filter(session -> session.client().equals(attachment.initiator()))
+            .toList();
+    if (!own.isEmpty() || !all.silent().isEmpty()) {
+      ending.end(volume, own, all.silent(), "its attachment has a new secret");
+    }
   }
 
   /** Stores nothing, so that an attachment that has just been ended can't come back. */
@@ -216,7 +265,7 @@ public final class AttachmentsResource implements AdminResource {
         all.silent());
   }
 
-  /** A host stays logged in when the rule that let it in is removed, so all servers are asked. */
+  /** A session may have been kept when its rule was removed, so all servers are asked. */
   private void requireNoOtherHosts(Volume volume) {
     AccessList list = lists.of(volume.id());
     AttachedHosts.Survey survey = hosts.poll(volume.id());

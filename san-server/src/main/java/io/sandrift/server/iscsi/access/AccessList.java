@@ -5,6 +5,7 @@ import io.sandrift.iscsi.text.IscsiName;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -100,6 +101,14 @@ public record AccessList(
       return attachments.admitting(name).isPresent();
     }
     return isOpen || !matching.isEmpty();
+  }
+
+  /** The sealed secrets, by user, of which this initiator must prove one; empty if none applies. */
+  Map<String, String> usersFor(String initiator) {
+    Attachment attachment = attachments.admitting(IscsiName.normalised(initiator)).orElse(null);
+    return attachment != null && attachment.sealedSecret() != null
+        ? Map.of(attachment.chapUser(), attachment.sealedSecret())
+        : chapUsers;
   }
 
   /** Whether it keeps anybody out, or asks for a secret. */

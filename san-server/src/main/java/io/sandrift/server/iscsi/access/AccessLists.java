@@ -7,10 +7,10 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.iscsi.text.InitiatorPattern;
-import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.login.Credentials;
 import io.sandrift.volume.cache.ZnodeWatch;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
@@ -148,7 +148,12 @@ public final class AccessLists implements AutoCloseable {
 
   /** Whether this initiator may see and use the volume, by its list or by a pass. Doesn't block. */
   public boolean admits(VolumeId volume, String initiator, InetAddress from) {
-    return of(volume).admits(initiator, from) || passes.isFor(volume, initiator);
+    return admits(volume, of(volume), initiator, from);
+  }
+
+  /** Whether the volume would admit this initiator if it had that list. Doesn't block. */
+  public boolean admits(VolumeId volume, AccessList list, String initiator, InetAddress from) {
+    return list.admits(initiator, from) || passes.isFor(volume, initiator);
   }
 
   /** Whether the initiator's name is that of a pass for the volume. Doesn't block. */
@@ -175,19 +180,37 @@ public final class AccessLists implements AutoCloseable {
    */
   public @Nullable Authentication authentication(
       VolumeId volume, String initiator, Authentication usual) {
+    return authentication(volume, of(volume), initiator, usual);
+  }
+
+  /** The authentication that the volume would require if it had that list. Doesn't block. */
+  public @Nullable Authentication authentication(
+      VolumeId volume, AccessList list, String initiator, Authentication usual) {
     if (passes.isFor(volume, initiator)) {
       return passes.authentication(volume, initiator);
     }
-    AccessList list = of(volume);
-    Attachment attachment =
-        list.attachments().admitting(IscsiName.normalised(initiator)).orElse(null);
-    if (attachment != null && attachment.sealedSecret() != null) {
-      return chap(volume, list, Map.of(attachment.chapUser(), attachment.sealedSecret()));
+    Map<String, String> users = list.usersFor(initiator);
+    return users.isEmpty() ? usual : chap(volume, list, users);
+  }
+
+  /**
+   * Whether a login with the credentials of an earlier one would pass the volume's authentication
+   * if it had that list. The holder of a pass always does, because it renews its secret. Decrypts
+   * only one user's secret, since every listing of sessions asks. Doesn't block.
+   */
+  public boolean accepts(
+      VolumeId volume, AccessList list, Credentials earlier, Authentication usual) {
+    if (passes.isFor(volume, earlier.initiator())) {
+      return true;
     }
-    if (list.chapUsers().isEmpty()) {
-      return usual;
+    Map<String, String> users = list.usersFor(earlier.initiator());
+    if (users.isEmpty()) {
+      return usual.accepts(earlier);
     }
-    return chap(volume, list, list.chapUsers());
+    String user = earlier.user();
+    String sealed = user == null ? null : users.get(user);
+    Authentication needed = sealed == null ? null : chap(volume, list, Map.of(user, sealed));
+    return needed != null && needed.accepts(earlier);
   }
 
   /**
@@ -312,39 +335,37 @@ public final class AccessLists implements AutoCloseable {
   }
 
   /**
-   * Sets or removes a CHAP user of the volume's initiators, or the target's own name.
+   * The change that sets or removes a CHAP user of the volume's initiators, or the target's own
+   * name.
    *
    * @param secret null to remove it
    * @param isTarget whether these are the target's credentials for mutual CHAP
    * @throws IllegalArgumentException if the secret can't be used
    */
-  public AccessList chap(VolumeId volume, String name, @Nullable String secret, boolean isTarget) {
+  public UnaryOperator<AccessList> chapChange(
+      VolumeId volume, String name, @Nullable String secret, boolean isTarget) {
     if (secret == null) {
-      return change(volume, list -> isTarget ? list.withMutual(null) : list.withUser(name, null));
+      return list -> isTarget ? list.withMutual(null) : list.withUser(name, null);
     }
     String sealed = sealed(volume, name, secret, isTarget);
-    return change(
-        volume,
-        list ->
-            isTarget
-                ? list.withMutual(new AccessList.Mutual(name, sealed))
-                : list.withUser(name, sealed));
+    return list ->
+        isTarget
+            ? list.withMutual(new AccessList.Mutual(name, sealed))
+            : list.withUser(name, sealed);
   }
 
   /**
-   * Sets a CHAP user of the volume's initiators, and who may be that user.
+   * The change that sets a CHAP user of the volume's initiators, and who may be that user. The
+   * change fails if there is neither a secret nor such a user.
    *
    * @param secret null to leave it as it is
    * @param initiators the only initiators that may authenticate as the user; empty for all
-   * @throws IllegalArgumentException if the secret can't be used, or there is neither a secret nor
-   *     such a user
+   * @throws IllegalArgumentException if the secret can't be used
    */
-  public AccessList chap(
+  public UnaryOperator<AccessList> chapChange(
       VolumeId volume, String name, @Nullable String secret, List<InitiatorPattern> initiators) {
     String sealed = secret == null ? null : sealed(volume, name, secret, false);
-    return change(
-        volume,
-        list -> (sealed == null ? list : list.withUser(name, sealed)).withTie(name, initiators));
+    return list -> (sealed == null ? list : list.withUser(name, sealed)).withTie(name, initiators);
   }
 
   /**
@@ -374,7 +395,8 @@ public final class AccessLists implements AutoCloseable {
         .findAny();
   }
 
-  private boolean hasSecret(VolumeId volume, Attachment attachment, String secret) {
+  /** Whether this is the attachment's CHAP secret. Doesn't block. */
+  public boolean hasSecret(VolumeId volume, Attachment attachment, String secret) {
     String sealed = attachment.sealedSecret();
     try {
       return sealed != null

@@ -42,9 +42,11 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +83,7 @@ public final class Session {
   private final SessionLimits limits;
   private final Channel channel;
   private volatile @Nullable InetAddress client;
+  private volatile Supplier<Optional<String>> loginRefusal = Optional::empty;
   private final Ticker clock;
   private final SessionOwner owner;
   private final DataFlow flow;
@@ -244,6 +247,19 @@ public final class Session {
   /** Records the real client address of a connection that another server relays. */
   public void relayedFor(InetAddress itsClient) {
     client = itsClient;
+  }
+
+  /** Sets what answers {@link #loginRefusal}. It is called on any thread, and must not block. */
+  public void checkLoginBy(Supplier<Optional<String>> refusal) {
+    loginRefusal = refusal;
+  }
+
+  /**
+   * Why the login of this session would be refused if the host repeated it now; empty if it would
+   * succeed. A host that is refused waits for its disk, so such a session must not be moved.
+   */
+  public Optional<String> loginRefusal() {
+    return loginRefusal.get();
   }
 
   /** Where the client is, with its port unless another server relays the connection. */

@@ -90,7 +90,11 @@ class AccessLimitsTest {
   }
 
   private String sealed() {
-    return lists.chap(VolumeId.random(), "user", "s".repeat(255), false).chapUsers().get("user");
+    return lists
+        .chapChange(VolumeId.random(), "user", "s".repeat(255), false)
+        .apply(AccessList.CLOSED)
+        .chapUsers()
+        .get("user");
   }
 
   private static String user(int number) {

@@ -184,7 +184,7 @@ class AccessListsTest {
 
   @Test
   void aChapUserMadeAtOneServerIsAskedForAtTheOthers() {
-    one.chap(volume, "host1", "secret-of-host1", false);
+    one.change(volume, one.chapChange(volume, "host1", "secret-of-host1", false));
     await(() -> !other.of(volume).chapUsers().isEmpty());
     assertThat(other.authentication(volume, HOST, USUAL))
         .isInstanceOfSatisfying(
@@ -193,13 +193,13 @@ class AccessListsTest {
                 assertThat(chap.initiators())
                     .singleElement()
                     .matches(user -> user.name().equals("host1")));
-    one.chap(volume, "host1", null, false);
+    one.change(volume, one.chapChange(volume, "host1", null, false));
     await(() -> other.authentication(volume, HOST, USUAL) == USUAL);
   }
 
   @Test
   void zooKeeperHoldsNoPlaintextSecret() throws Exception {
-    one.chap(volume, "host1", "secret-of-host1", false);
+    one.change(volume, one.chapChange(volume, "host1", "secret-of-host1", false));
     assertThat(new String(zookeeper.getData().forPath("/sandrift/access/" + volume)))
         .contains("host1")
         .doesNotContain("secret-of-host1");
@@ -207,7 +207,7 @@ class AccessListsTest {
 
   @Test
   void withAnotherClusterSecretNobodyLogsIn() {
-    one.chap(volume, "host1", "secret-of-host1", false);
+    one.change(volume, one.chapChange(volume, "host1", "secret-of-host1", false));
     AccessLists stranger = started("another secret, which is too new".getBytes(), false);
     assertThat(stranger.authentication(volume, HOST, USUAL)).isNull();
   }
@@ -228,12 +228,13 @@ class AccessListsTest {
 
   @Test
   void theTargetDoesNotProveItselfWithAnInitiatorsSecret() {
-    one.chap(volume, "host1", "secret-of-host1", false);
-    assertThatThrownBy(() -> one.chap(VolumeId.random(), "disk", "secret-of-host1", true))
+    one.change(volume, one.chapChange(volume, "host1", "secret-of-host1", false));
+    assertThatThrownBy(() -> one.chapChange(VolumeId.random(), "disk", "secret-of-host1", true))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("must all differ");
-    one.chap(volume, "disk", "secret-of-the-disk", true);
-    assertThatThrownBy(() -> one.chap(VolumeId.random(), "host2", "secret-of-the-disk", false))
+    one.change(volume, one.chapChange(volume, "disk", "secret-of-the-disk", true));
+    assertThatThrownBy(
+            () -> one.chapChange(VolumeId.random(), "host2", "secret-of-the-disk", false))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -64,13 +64,16 @@ public record ServerView(
    * @param neededForWritesOf those that would have too few copies in sync to accept writes
    * @param jointStopCost what happens if it stops together with the drained servers; null if
    *     nothing does
+   * @param unmovableSessions says which sessions stay because their hosts couldn't log in again,
+   *     and what to do; null if there is none
    */
   public record StopImpact(
       int onlyCopyOfCount,
       List<String> onlyCopyOf,
       int neededForWritesOfCount,
       List<String> neededForWritesOf,
-      @Nullable String jointStopCost) {}
+      @Nullable String jointStopCost,
+      @Nullable String unmovableSessions) {}
 
   /** A server that isn't registered. */
   public static ServerView down(String id, boolean isDraining, @Nullable Instant maintenanceUntil) {
@@ -96,5 +99,10 @@ public record ServerView(
   /** As in {@link StopImpact}; null if that is absent. */
   public @Nullable String jointStopCost() {
     return stopImpact == null ? null : stopImpact.jointStopCost();
+  }
+
+  /** As in {@link StopImpact}; null if that is absent. */
+  public @Nullable String unmovableSessions() {
+    return stopImpact == null ? null : stopImpact.unmovableSessions();
   }
 }

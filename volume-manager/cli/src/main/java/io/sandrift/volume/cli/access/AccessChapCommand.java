@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
     name = "chap",
     description =
         "Set or remove a volume's CHAP user. Once it has any, every initiator must log in as one of them.",
+    exitCodeList = {"3:there is no such volume, or no such user", DisconnectOption.IN_USE_LINE},
     footer = {
       "  sandrift access chap db --user host1 --secret-file host1.secret",
       "  sandrift access chap db --user host1 --initiator iqn.2026-11.com.example:host1",
@@ -66,6 +67,8 @@ final class AccessChapCommand implements Runnable {
   @Option(names = "--remove", description = "Remove it instead.")
   private boolean remove;
 
+  @Mixin private DisconnectOption disconnect = new DisconnectOption();
+
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
   @Override
@@ -81,8 +84,11 @@ final class AccessChapCommand implements Runnable {
     AdminClient server = shared.connect();
     JsonNode before = server.get(AccessCommand.path(volume));
     String path = AccessCommand.path(volume) + (mutual ? "/mutual-chap" : "/chap");
+    JsonNode access;
     if (remove) {
-      server.delete(path + "?user=" + ApiPaths.encoded(user));
+      access = server.delete(path + "?user=" + ApiPaths.encoded(user) + disconnect.parameters());
+      AccessCommand.requireChanged(
+          before, server.get(AccessCommand.path(volume)), "such CHAP user, '" + user + "'");
     } else {
       ObjectNode body = JsonNodeFactory.instance.objectNode().put("user", user);
       if (secretFile != null) {
@@ -92,12 +98,9 @@ final class AccessChapCommand implements Runnable {
         ArrayNode names = body.putArray("initiators");
         initiators.stream().filter(name -> !name.isEmpty()).forEach(names::add);
       }
-      server.put(path, body);
+      access = server.put(path, disconnect.in(body));
     }
-    JsonNode after = server.get(AccessCommand.path(volume));
-    JsonNode access =
-        remove ? AccessCommand.changed(before, after, "such CHAP user, '" + user + "'") : after;
-    shared.print(access, () -> AccessCommand.table(access));
+    DisconnectOption.print(shared, access);
   }
 
   static String secret(Path file) {

@@ -15,8 +15,8 @@ import picocli.CommandLine.Command;
       "Say who may log in to a volume, by initiator name, by network, and by CHAP.",
       "",
       "A volume admits the initiators that a rule allows, and an open volume admits all. A deny rule wins"
-          + " in any case. Changes apply to new logins; existing sessions stay,"
-          + " unless --disconnect ends them."
+          + " in any case. A change that revokes the login of a current session"
+          + " needs --disconnect or --keep-sessions."
     },
     subcommands = {
       AccessListCommand.class,
@@ -41,13 +41,13 @@ public final class AccessCommand {
   }
 
   /**
-   * Returns the access list after a removal.
+   * Checks that a removal has changed the access list.
    *
    * @param what names the removed entry, for the message
    * @throws CommandFailure if there was no such entry, because the intended entry may exist under
    *     another name
    */
-  static JsonNode changed(JsonNode before, JsonNode after, String what) {
+  static void requireChanged(JsonNode before, JsonNode after, String what) {
     if (before.equals(after)) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
@@ -57,7 +57,6 @@ public final class AccessCommand {
               + what
               + "; 'sandrift access list' shows what it has");
     }
-    return after;
   }
 
   private static String session(JsonNode session) {

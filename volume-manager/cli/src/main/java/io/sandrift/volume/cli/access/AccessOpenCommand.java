@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
@@ -27,6 +28,7 @@ abstract class AccessOpenCommand implements Runnable {
   @Command(
       name = "close",
       description = "Let only the initiators that a rule allows log in to a volume.",
+      exitCodeList = {ExitCode.NOT_FOUND_LINE, DisconnectOption.IN_USE_LINE},
       footer = "  sandrift access close scratch")
   static final class Close extends AccessOpenCommand {
 

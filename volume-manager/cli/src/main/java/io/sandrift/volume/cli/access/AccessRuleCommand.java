@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import java.util.Optional;
@@ -42,9 +43,8 @@ abstract class AccessRuleCommand implements Runnable {
   /** {@code sandrift access deny}. */
   @Command(
       name = "deny",
-      description =
-          "Keep an initiator or a network out, whatever else lets it in. Existing sessions"
-              + " stay, and are shown, unless --disconnect is given.",
+      description = "Keep an initiator or a network out, whatever else lets it in.",
+      exitCodeList = {ExitCode.NOT_FOUND_LINE, DisconnectOption.IN_USE_LINE},
       footer = {
         "  sandrift access deny db --network 10.1.7.0/24",
         "  sandrift access deny db --initiator iqn.2026-11.com.example:host1 --disconnect"
@@ -62,7 +62,7 @@ abstract class AccessRuleCommand implements Runnable {
   /** {@code sandrift access forget}. */
   @Command(
       name = "forget",
-      exitCodeList = "3:there is no such volume, or no such rule",
+      exitCodeList = {"3:there is no such volume, or no such rule", DisconnectOption.IN_USE_LINE},
       description = "Remove the rule about an initiator or a network.",
       footer = "  sandrift access forget db --network 10.1.7.0/24")
   static final class Forget extends AccessRuleCommand {
@@ -80,8 +80,8 @@ abstract class AccessRuleCommand implements Runnable {
                   + ApiPaths.encoded(initiator)
                   + "&network="
                   + ApiPaths.encoded(network)
-                  + disconnect.parameter());
-      AccessCommand.changed(before, server.get(list), "rule about these");
+                  + disconnect.parameters());
+      AccessCommand.requireChanged(before, server.get(list), "rule about these");
       return answer;
     }
   }

@@ -7,28 +7,37 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Option;
 
 /**
- * The option {@code --disconnect}, which ends the sessions of initiators that a changed access list
- * no longer allows.
+ * The options {@code --disconnect} and {@code --keep-sessions}, which decide about the sessions
+ * whose logins a changed access list refuses. Without either, the server refuses such a change.
  */
 final class DisconnectOption {
+
+  static final String IN_USE_LINE =
+      "4:it would revoke current sessions; give --disconnect or --keep-sessions";
 
   @Option(
       names = "--disconnect",
       description =
-          "End the sessions of initiators that are logged in, and that the list keeps out now.")
+          "End the sessions whose logins are no longer allowed. Their hosts lose what they haven't written yet.")
   private boolean disconnects;
 
-  /**
-   * Adds the option to a request's body, but only if it is set, since an older server doesn't know
-   * the field.
-   */
+  @Option(
+      names = "--keep-sessions",
+      description =
+          "Let those sessions read and write until their hosts log out. They can't be moved meanwhile.")
+  private boolean keeps;
+
+  /** Adds the options that are set to a request's body. */
   ObjectNode in(ObjectNode body) {
-    return disconnects ? body.put("disconnect", true) : body;
+    if (disconnects) {
+      body.put("disconnect", true);
+    }
+    return keeps ? body.put("keepSessions", true) : body;
   }
 
   /** The same for a request without a body. */
-  String parameter() {
-    return disconnects ? "&disconnect=true" : "";
+  String parameters() {
+    return (disconnects ? "&disconnect=true" : "") + (keeps ? "&keepSessions=true" : "");
   }
 
   /** Prints the changed list, and how to end the remaining sessions that it no longer allows. */
@@ -44,7 +53,7 @@ final class DisconnectOption {
   static String remaining(JsonNode access) {
     int count = access.path("sessions").size();
     return (count == 1 ? "1 session remains" : count + " sessions remain")
-        + " whose initiator the list keeps out now; "
+        + " whose login is no longer allowed; "
         + (access.has("disconnected")
             ? "to end such a session failed, as its server doesn't answer or is of an older"
                 + " version."

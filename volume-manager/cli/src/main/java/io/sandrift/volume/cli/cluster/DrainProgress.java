@@ -146,6 +146,14 @@ final class DrainProgress {
                 : server + " is being drained: " + left + " sessions are left");
         before = left;
       }
+      String unmovable = answer.value().unmovableSessions();
+      if (unmovable != null && isImpatient) {
+        printLine(unmovable);
+      } else if (unmovable != null) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            ControlCharacters.escapeLine(unmovable) + ". Draining continues in the background");
+      }
       if (left == 0 || isImpatient) {
         return answer;
       }

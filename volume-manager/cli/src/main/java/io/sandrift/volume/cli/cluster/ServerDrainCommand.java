@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {
       "3:there is no such server",
-      "4:it is drained, but its stop would make hosts wait; or data can't be moved now"
+      "4:it is drained, but its stop would make hosts wait; or sessions or data can't be moved now"
     },
     footer = {
       "  sandrift server drain server-2",

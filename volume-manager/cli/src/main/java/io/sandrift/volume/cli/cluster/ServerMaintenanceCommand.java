@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "3:there is no such server",
-      "4:its stop would make hosts wait, or it is being removed"
+      "4:its stop would make hosts wait, a session can't be moved, or it is being removed"
     },
     footer = {
       "  sandrift server maintenance server-2 --for 4h",

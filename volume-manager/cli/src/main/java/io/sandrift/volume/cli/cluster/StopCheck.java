@@ -129,7 +129,11 @@ public record StopCheck(
 
   /** All reasons not to switch the machine off. */
   List<String> reasons() {
-    return Stream.of(obstacles.stream(), costs.stream(), voteCost.stream())
+    return Stream.of(
+            obstacles.stream(),
+            costs.stream(),
+            Stream.ofNullable(server.unmovableSessions()),
+            voteCost.stream())
         .flatMap(Function.identity())
         .toList();
   }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         "Move a session to another server, and wait until it has arrived; its I/O continues.",
     exitCodeList = {
       "3:there is no such session",
-      "4:it is there already, on its way, or the server can't take it"
+      "4:it is there already, on its way, the server can't take it, or its login would be refused"
     },
     footer = {"  sandrift session move 4f0c7a91e2d3 --to server-2"})
 final class SessionMoveCommand implements Runnable {

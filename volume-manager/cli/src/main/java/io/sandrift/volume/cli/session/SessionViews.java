@@ -43,6 +43,9 @@ final class SessionViews {
             .row("Commands", session.path("commands").asText())
             .row("Read", size(session, "bytesRead"))
             .row("Written", size(session, "bytesWritten"));
+    if (session.has("loginRefusal")) {
+      table.row("Can't be moved", session.path("loginRefusal").asText());
+    }
     JsonNode zones = session.path("zones");
     if (zones.isObject()) {
       table

@@ -4,11 +4,16 @@ import { many, shortName } from "../ui/format.js";
 import { checkField, textField } from "./fields.js";
 
 const pathOf = (access, part) => `/v1/volumes/${access.volume}/access/${part}`;
-const disconnectField = () => checkField("disconnect", "Disconnect hosts that are no longer allowed");
+const sessionFields = () => [
+  checkField("disconnect", "Disconnect hosts that are no longer allowed"),
+  checkField("keepSessions", "Let them continue until they log out", { when: ({ disconnect }) => !disconnect }),
+];
+const choiceIn = ({ disconnect, keepSessions }) => ({ disconnect, keepSessions });
+const optionsOf = ({ disconnect, keepSessions }) => ({ disconnect, "keep-sessions": keepSessions });
 const others = (isOpen) => (isOpen ? "allowed" : "kept out");
 
 const sessionsOf = ({ volume }) => get(`/v1/sessions?volume=${volume}&limit=20`);
-const loggedIn = ({ total }) => `The volume has ${many(total, "session")}. The list is checked at each login.`;
+const loggedIn = ({ total }) => `The volume has ${many(total, "session")}.`;
 
 function compared(before, after) {
   const rules = (access, allow) => access.rules.filter((rule) => rule.allow === allow).length;
@@ -40,13 +45,13 @@ function outcome(before, after) {
 const rulesWithout = (access, { initiator, network }) =>
   access.rules.filter((rule) => rule.initiator !== initiator || rule.network !== network);
 
-/** The plan that adds a rule. */
-export function rulePlan(access, rule, disconnect) {
+/** The plan that adds a rule. `choice` may have disconnect or keepSessions. */
+export function rulePlan(access, rule, choice = {}) {
   const { allow, initiator, network } = rule;
   return {
     numbers: compared(access, { ...access, rules: [...rulesWithout(access, rule), rule] }),
-    command: ["access", allow ? "allow" : "deny", access.volume, { initiator, network, disconnect }],
-    run: async () => outcome(access, await send("PUT", pathOf(access, "rules"), { ...rule, disconnect })),
+    command: ["access", allow ? "allow" : "deny", access.volume, { initiator, network, ...optionsOf(choice) }],
+    run: async () => outcome(access, await send("PUT", pathOf(access, "rules"), { ...rule, ...choice })),
   };
 }
 
@@ -66,11 +71,11 @@ const addRule = (allow, label) => ({
           hint: "See /etc/iscsi/initiatorname.iscsi. It may end in *.",
         }),
         textField("network", "Address or network", { isOptional: true, hint: "For example 10.1.0.0/16" }),
-        !allow && disconnectField(),
+        ...(allow ? [] : sessionFields()),
       ],
-      plan({ initiator, network, disconnect }) {
+      plan({ initiator, network, ...choice }) {
         if (!initiator && !network) throw new Error("Give an initiator name, a network, or both.");
-        return { ...rulePlan(access, { allow, initiator, network }, disconnect), notes: [!allow && loggedIn(present)] };
+        return { ...rulePlan(access, { allow, initiator, network }, choice), notes: [!allow && loggedIn(present)] };
       },
     };
   },
@@ -88,13 +93,13 @@ export const forgetRule = {
     const present = await sessionsOf(access);
     return {
       title: `Remove the rule for ${[initiator, network].filter(Boolean).join(" from ")}`,
-      fields: [rule.allow && disconnectField()],
-      plan: ({ disconnect }) => ({
+      fields: rule.allow ? sessionFields() : [],
+      plan: (choice) => ({
         numbers: compared(access, { ...access, rules: rulesWithout(access, rule) }),
         notes: [loggedIn(present)],
-        command: ["access", "forget", access.volume, { initiator, network, disconnect }],
+        command: ["access", "forget", access.volume, { initiator, network, ...optionsOf(choice) }],
         run: async () =>
-          outcome(access, await send("DELETE", withQuery(pathOf(access, "rules"), { initiator, network, disconnect }))),
+          outcome(access, await send("DELETE", withQuery(pathOf(access, "rules"), { initiator, network, ...choice }))),
       }),
     };
   },
@@ -108,8 +113,8 @@ const setOpen = (open, label) => ({
     const present = await sessionsOf(access);
     return {
       title: open ? `Open ${access.volume} to every host` : `Close ${access.volume} to hosts without a rule`,
-      fields: [!open && disconnectField()],
-      plan: ({ disconnect }) => ({
+      fields: open ? [] : sessionFields(),
+      plan: (choice) => ({
         numbers: compared(access, { ...access, open }),
         notes: [loggedIn(present)],
         warnings: [
@@ -117,8 +122,8 @@ const setOpen = (open, label) => ({
             !access.chapUsers.length &&
             "Any host that reaches a portal can then read and write it, unless a rule denies that.",
         ],
-        command: ["access", open ? "open" : "close", access.volume, { disconnect }],
-        run: async () => outcome(access, await send("PUT", pathOf(access, "open"), { open, disconnect })),
+        command: ["access", open ? "open" : "close", access.volume, optionsOf(choice)],
+        run: async () => outcome(access, await send("PUT", pathOf(access, "open"), { open, ...choice })),
       }),
     };
   },
@@ -131,15 +136,15 @@ const chapPath = (access, mutual) => pathOf(access, mutual ? "mutual-chap" : "ch
 
 export const SECRET_NOTE = "The command reads the secret from standard input.";
 
-const targetChapPlan = (access, { user, secret }) => ({
+const targetChapPlan = (access, { user, secret }, choice) => ({
   numbers: [["The target's user", access.mutualUser ?? "none", user]],
   notes: [SECRET_NOTE],
   obstacle: !secret && "Fill in “Secret”.",
-  command: ["access", "chap", access.volume, { user, "secret-file": "-", mutual: true }],
-  run: async () => outcome(access, await send("PUT", chapPath(access, true), { user, secret })),
+  command: ["access", "chap", access.volume, { user, "secret-file": "-", mutual: true, ...optionsOf(choice) }],
+  run: async () => outcome(access, await send("PUT", chapPath(access, true), { user, secret, ...choice })),
 });
 
-function hostChapPlan(access, { user, secret, tied }) {
+function hostChapPlan(access, { user, secret, tied }, choice) {
   const isNew = !access.chapUsers.includes(user);
   const before = (!isNew && access.chapInitiators?.[user]) || [];
   const initiators = !tied ? before : tied === "*" ? [] : tied.split(/[\s,]+/).filter(Boolean);
@@ -151,14 +156,14 @@ function hostChapPlan(access, { user, secret, tied }) {
       [`Initiators of ${user}`, isNew ? "–" : words(before), words(initiators)],
     ],
     warnings: [
-      !access.chapUsers.length && "Every host then needs CHAP at its next login, also when its session is moved.",
+      !access.chapUsers.length && "Every host then needs CHAP.",
       !initiators.length && "Whoever has this secret can log in under another host's name. Tie it to an initiator.",
     ],
     notes: [secret ? SECRET_NOTE : !isNew && "The user keeps its secret."],
     obstacle: !secret && (isNew || !tied) && "Fill in “Secret”.",
-    command: ["access", "chap", access.volume, { user, "secret-file": secret && "-" }, ...flags],
+    command: ["access", "chap", access.volume, { user, "secret-file": secret && "-", ...optionsOf(choice) }, ...flags],
     run: async () =>
-      outcome(access, await send("PUT", chapPath(access), { user, initiators, ...(secret && { secret }) })),
+      outcome(access, await send("PUT", chapPath(access), { user, initiators, ...(secret && { secret }), ...choice })),
   };
 }
 
@@ -182,8 +187,9 @@ export const setChap = {
         hint: "Separate several by spaces; * allows any. If empty, a user keeps those that it has.",
         when: ({ mutual }) => !mutual,
       }),
+      ...sessionFields(),
     ],
-    plan: (values) => (values.mutual ? targetChapPlan : hostChapPlan)(access, values),
+    plan: (values) => (values.mutual ? targetChapPlan : hostChapPlan)(access, values, choiceIn(values)),
   }),
 };
 
@@ -193,15 +199,16 @@ export const removeChap = {
   role: "admin",
   open: ({ access, user, mutual }) => ({
     title: `Remove CHAP user ${user}`,
-    plan: () => ({
+    fields: sessionFields(),
+    plan: (choice) => ({
       numbers: mutual
         ? [["The target's user", user, "none"]]
         : compared(access, { ...access, chapUsers: access.chapUsers.filter((each) => each !== user) }),
       warnings: [
         !mutual && access.chapUsers.length === 1 && "This is the last user: hosts then log in without a secret.",
       ],
-      command: ["access", "chap", access.volume, { user, remove: true, mutual }],
-      run: async () => outcome(access, await send("DELETE", withQuery(chapPath(access, mutual), { user }))),
+      command: ["access", "chap", access.volume, { user, remove: true, mutual, ...optionsOf(choice) }],
+      run: async () => outcome(access, await send("DELETE", withQuery(chapPath(access, mutual), { user, ...choice }))),
     }),
   }),
 };

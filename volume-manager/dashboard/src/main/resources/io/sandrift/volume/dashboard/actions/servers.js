@@ -7,7 +7,8 @@ import { operationProgress } from "./progress.js";
 import { previewMoves } from "./repartition.js";
 
 /** What a stop of the server would mean for data, in sentences; none if nothing depends on it. */
-export function stopRisks({ id, onlyCopyOf, onlyCopyOfCount, neededForWritesOf, neededForWritesOfCount, jointStopCost }) {
+export function stopRisks(server) {
+  const { id, onlyCopyOf, onlyCopyOfCount, neededForWritesOf, neededForWritesOfCount, jointStopCost } = server;
   const some = (names, total) => `${many(total, "volume")} (${names.join(", ")}${total > names.length ? ", …" : ""})`;
   return [
     onlyCopyOfCount > 0 &&
@@ -15,6 +16,7 @@ export function stopRisks({ id, onlyCopyOf, onlyCopyOfCount, neededForWritesOf, 
     neededForWritesOfCount > 0 &&
       `While ${id} is stopped, writes wait in ${some(neededForWritesOf, neededForWritesOfCount)}.`,
     jointStopCost && `${jointStopCost[0].toUpperCase()}${jointStopCost.slice(1)}.`,
+    server.unmovableSessions && `${server.unmovableSessions}.`,
   ].filter(Boolean);
 }
 

@@ -11,6 +11,7 @@ export const moveSession = {
   role: "operator",
   async open(id) {
     const [session, { servers }] = await Promise.all([get(`/v1/sessions/${id}`), get("/v1/servers")]);
+    if (session.loginRefusal) throw new Error(`The host couldn't log in again: ${session.loginRefusal}.`);
     const others = servers
       .filter((each) => each.id !== session.server && each.state === "alive" && !each.draining)
       .sort((a, b) => a.pressure - b.pressure);
@@ -72,7 +73,7 @@ export const disconnectSession = {
       },
     };
     const forGood = () => ({
-      ...rulePlan(access, { allow: false, initiator: client, network: "" }, true),
+      ...rulePlan(access, { allow: false, initiator: client, network: "" }, { disconnect: true }),
       warnings: [
         "All sessions of this volume that the list denies are ended. A host that has it mounted gets I/O errors.",
       ],
