@@ -73,7 +73,7 @@ class KeycloakIT {
         run(
             rootToken,
             0,
-            "sso set --issuer %s --client-id sandrift --client-secret-file %s --role admin=storage-admins --role viewer=staff"
+            "sso set --issuer %s --client-id sandrift --client-secret-file %s --role admin=/storage-admins --role viewer=/staff"
                 .formatted(keycloak.issuer(), secretFile("client-secret", Keycloak.CLIENT_SECRET)));
     assertThat(output)
         .containsPattern("Register these redirect addresses.* http://" + admin() + "/");
@@ -140,6 +140,7 @@ class KeycloakIT {
   void aViewerSignsInOnTheCommandLineAndOutAgain() throws Exception {
     Path token = files.resolve("config/bob");
 
+    // He is in /lab/storage-admins, which is another group than /storage-admins.
     assertThat(login("bob", token)).contains("Signed in as sso:bob@example.com (viewer) until");
 
     run(token, 0, "volume list");
@@ -206,7 +207,7 @@ class KeycloakIT {
     run(
         rootToken,
         0,
-        "sso set --role viewer=staff --email operator=Eve@example.com --scope phone --lifetime 2h");
+        "sso set --role viewer=/staff --email operator=Eve@example.com --scope phone --lifetime 2h");
 
     assertThat(login("eve", files.resolve("eve"))).contains("sso:eve@example.com (operator)");
     JsonNode settings =

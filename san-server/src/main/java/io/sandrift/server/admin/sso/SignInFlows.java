@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -146,15 +147,17 @@ final class SignInFlows {
     return ticket;
   }
 
-  /** Nothing is stored for a person without a role, since a provider may admit the whole world. */
+  /**
+   * Nothing is stored for a person without a role, since a provider may admit the whole world. The
+   * provider's answer also applies to the person's earlier sign-ins.
+   */
   private LoginResultView admit(
       Person person, SsoSettings settings, Ticket ticket, Flow flow, String from) {
     RoleMapping mapping = settings.mapping();
     List<RoleMapping.Rule> matched = mapping.matching(person);
-    Role role =
-        mapping
-            .roleOf(matched)
-            .orElseThrow(() -> SignInProblems.refused(mapping.refusalOf(person)));
+    Optional<Role> granted = mapping.roleOf(matched);
+    tables.endAbove(person.subject(), granted.orElse(Role.ANYONE));
+    Role role = granted.orElseThrow(() -> SignInProblems.refused(mapping.refusalOf(person)));
     if (!tables.use(ticket.nonce(), ticket.expires().plus(NONCE_MARGIN))) {
       throw SignInProblems.refused("this sign-in's nonce has been used already; begin it again");
     }

@@ -4,6 +4,7 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.SignInTokens;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.volume.catalog.CatalogException;
@@ -154,6 +155,13 @@ final class SsoTables implements SignInTokens, AutoCloseable {
     }
     surplus.forEach(each -> end(each.id()));
     signIns.put(signIn.id(), signIn);
+  }
+
+  /** Ends a person's sign-ins that may do more than this role. */
+  void endAbove(String subject, Role role) {
+    valid().stream()
+        .filter(each -> each.subject().equals(subject) && !role.covers(each.role()))
+        .forEach(each -> end(each.id()));
   }
 
   /** Returns the sign-in that was ended; empty if there is none. */

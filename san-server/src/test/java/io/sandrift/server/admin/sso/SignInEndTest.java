@@ -101,6 +101,27 @@ class SignInEndTest extends SsoFixture {
   }
 
   @Test
+  void aSignInWithALowerRoleEndsThePersonsSignInsThatHadMore() {
+    String admin = server.token();
+    provider.claims = claims -> claims.claim("groups", List.of("staff"));
+
+    String viewer = server.token();
+
+    assertEnded(admin);
+    assertThat(server.whoami(viewer).text("role")).isEqualTo("viewer");
+  }
+
+  @Test
+  void aSignInWithoutARoleEndsAllOfThePersonsSignIns() {
+    String token = server.token();
+    provider.claims = claims -> claims.claim("groups", List.of());
+
+    server.signIn(Flow.BROWSER);
+
+    assertEnded(token);
+  }
+
+  @Test
   void aRuleThatReturnsRevivesNoSignIn() {
     String token = server.token();
 

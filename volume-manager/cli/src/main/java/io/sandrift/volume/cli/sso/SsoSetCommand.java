@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  sandrift sso set --issuer https://id.example.com/realms/it --client-id sandrift \\",
-      "      --role admin=storage-admins --role viewer=staff",
+      "      --role admin=/storage-admins --role viewer=/staff",
       "  sandrift sso set --device-flow off"
     })
 final class SsoSetCommand implements Runnable {
