@@ -200,7 +200,7 @@ class RevocationIT {
       try {
         assertThat(run(ExitCode.CONFLICT, "server may-stop " + server)).contains(HOST);
         assertThat(run(ExitCode.CONFLICT, "server drain " + server))
-            .contains(HOST, "access list keeps the host out");
+            .contains(HOST, "keeps the host out");
         // A drain takes a step each second.
         assertThat(host.isClosedWithin(2500)).isFalse();
       } finally {

@@ -41,7 +41,6 @@ class AuditCopyIT {
         RunningCluster.start(3, directory, "--zookeeper-session-timeout", "6s")) {
       RunningCluster.Server lost = cluster.server(2);
       createUser(lost, "before");
-      cluster.sandrift("audit", "copy", "on");
       createUser(lost, "after");
       awaitCopy(cluster, lost, cluster.server(3));
       assertThat(users(cluster)).containsExactly("after", "before");
@@ -57,20 +56,25 @@ class AuditCopyIT {
           .doesNotContain("incomplete");
       awaitCopy(cluster, cluster.server(1), cluster.server(3));
 
-      Path data = cluster.dataOf(lost);
-      lost.setVariable(
-          "SANDRIFT_STORE_REPLACES",
-          Json.MAPPER.readTree(data.resolve("server.json").toFile()).path("dataId").asText());
-      FaultyDisk.delete(data);
-      lost.restart();
+      replace(cluster, lost);
       createUser(lost, "replaced");
       awaitCopy(cluster, lost, cluster.server(3));
       assertThat(users(cluster)).containsExactly("replaced", "after", "before");
+      assertThat(cluster.sandrift("audit")).doesNotContain("incomplete");
       lost.kill();
       assertThat(users(cluster)).containsExactly("replaced", "after", "before");
       assertThat(cluster.get(cluster.server(1), "/v1/audit?kind=server"))
           .contains("server replaced");
     }
+  }
+
+  private static void replace(RunningCluster cluster, RunningCluster.Server lost) throws Exception {
+    Path data = cluster.dataOf(lost);
+    lost.setVariable(
+        "SANDRIFT_STORE_REPLACES",
+        Json.MAPPER.readTree(data.resolve("server.json").toFile()).path("dataId").asText());
+    FaultyDisk.delete(data);
+    lost.restart();
   }
 
   private static void createUser(RunningCluster.Server server, String name) {
@@ -92,15 +96,18 @@ class AuditCopyIT {
   }
 
   @Test
-  void nothingIsCopiedUnlessItIsTurnedOn() throws Exception {
+  void withoutACopyAnAbsentOrReplacedServerIsReported() throws Exception {
     try (RunningCluster cluster = RunningCluster.start(2, directory)) {
-      createUser(cluster.server(2), "ann");
+      RunningCluster.Server lost = cluster.server(2);
+      cluster.sandrift("audit", "copy", "off");
+      lost.stop();
+      FaultyDisk.delete(cluster.dataOf(cluster.server(1)).resolve("audit/copies"));
 
-      cluster.server(2).stop();
+      cluster.awaitOutput("audit", "incomplete: server " + lost.id() + " isn't running", TIMEOUT);
 
-      cluster.awaitOutput(
-          "audit", "incomplete: server " + cluster.server(2).id() + " isn't running", TIMEOUT);
-      assertThat(cluster.dataOf(cluster.server(1)).resolve("audit/copies")).doesNotExist();
+      replace(cluster, lost);
+
+      cluster.awaitOutput("audit", "incomplete: server " + lost.id() + " was replaced", TIMEOUT);
     }
   }
 

@@ -186,7 +186,7 @@ final class PortalEnvironment implements LoginEnvironment {
     Credentials presented = new Credentials(identity.initiatorName(), identity.user(), required);
     return () -> {
       if (!guard.admits(target, presented.initiator(), address)) {
-        return Optional.of("the volume's access list keeps the host out");
+        return Optional.of("the volume's access list or an import keeps the host out");
       }
       return guard.accepts(target, presented)
           ? Optional.empty()

@@ -6,6 +6,7 @@ import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.monitoring.audit.forward.AuditCopySetting;
 import io.sandrift.server.monitoring.audit.forward.AuditForwarding;
+import io.sandrift.server.monitoring.audit.forward.ReplacedLogs;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.Notifications;
 import io.sandrift.server.monitoring.support.RecentLog;
@@ -69,6 +70,11 @@ record NodeReporting(Notifications notifications, AuditForwarding audit, ServerR
     notifications.start();
     AuditCopySetting copySetting = parts.add(new AuditCopySetting(storage.zookeeper()));
     copySetting.start();
+    ReplacedLogs replacedLogs =
+        parts.add(
+            new ReplacedLogs(
+                storage.zookeeper(), storage.self(), storage.directory().dataId().toString()));
+    replacedLogs.start(storage.catalog().replacement().isPresent(), alerts::lastRan);
     AuditForwarding audit =
         parts.add(
             new AuditForwarding(
@@ -77,6 +83,7 @@ record NodeReporting(Notifications notifications, AuditForwarding audit, ServerR
                 notifications.tables()::channels,
                 sender,
                 copySetting,
+                replacedLogs,
                 cluster.membership(),
                 cluster.peers().calls(),
                 clock));

@@ -17,6 +17,7 @@ import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.forward.AuditCopies;
 import io.sandrift.server.monitoring.audit.forward.AuditCoverage;
+import io.sandrift.server.monitoring.audit.forward.ReplacedLogs;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.audit.AuditEntryView;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/audit}: searches the cluster's audit log. Each server keeps its own log, and
@@ -51,11 +53,19 @@ public final class AuditResource implements AdminResource {
    */
   private static final String WITH_COPIES = "withCopies";
 
-  /** One server's entries, including those in its copies of other servers' logs. */
-  record Found(List<JsonNode> entries, List<AuditView.Copy> copies) {}
+  /**
+   * One server's entries, including those in its copies of other servers' logs.
+   *
+   * @param completeLogs see {@link AuditCopies#completeLogs}; null from a server of 0.8
+   */
+  record Found(
+      List<JsonNode> entries,
+      List<AuditView.Copy> copies,
+      @Nullable Map<String, Instant> completeLogs) {}
 
   private final AuditLog log;
   private final AuditCopies copies;
+  private final ReplacedLogs replacedLogs;
   private final ServerStatus status;
   private final PeerQueries peers;
   private final Function<Instant, SortedMap<String, Instant>> goneSince;
@@ -67,6 +77,7 @@ public final class AuditResource implements AdminResource {
   public AuditResource(
       AuditLog log,
       AuditCopies copies,
+      ReplacedLogs replacedLogs,
       ServerStatus status,
       PeerQueries peers,
       Function<Instant, SortedMap<String, Instant>> goneSince,
@@ -74,6 +85,7 @@ public final class AuditResource implements AdminResource {
     this.goneSince = goneSince;
     this.log = Objects.requireNonNull(log);
     this.copies = copies;
+    this.replacedLogs = replacedLogs;
     this.status = Objects.requireNonNull(status);
     this.peers = Objects.requireNonNull(peers);
     this.clock = clock;
@@ -109,21 +121,24 @@ public final class AuditResource implements AdminResource {
             .toList();
     AuditCoverage coverage =
         AuditCoverage.of(
-            absent(query, gathered),
-            found.stream().flatMap(each -> each.copies().stream()).toList());
+                absent(query, gathered),
+                found.stream().flatMap(each -> each.copies().stream()).toList())
+            .withReplaced(
+                replaced(query, entries),
+                found.stream().flatMap(each -> Stream.ofNullable(each.completeLogs())).toList());
     exchange.answer(new AuditView(entries, coverage.missing(), coverage.copies()));
   }
 
   private static Found found(JsonNode reply) {
     return reply.isArray()
-        ? new Found(reply.valueStream().toList(), List.of())
+        ? new Found(reply.valueStream().toList(), List.of(), null)
         : GatheredReplies.read(reply, Found.class);
   }
 
   private Map<MissingServer, Instant> absent(AuditQuery query, GatheredReplies gathered) {
     Map<MissingServer, Instant> absent = new LinkedHashMap<>();
     gathered.missingServers().forEach(server -> absent.put(server, clock.instant()));
-    if (query.kinds().contains(AuditKind.CHANGE) || query.kinds().contains(AuditKind.LOGIN)) {
+    if (needsEveryLog(query)) {
       goneSince
           .apply(query.since())
           .forEach(
@@ -139,6 +154,19 @@ public final class AuditResource implements AdminResource {
     return absent;
   }
 
+  /** The replaced logs that could have had an entry of this result. */
+  private List<ReplacedLogs.Replaced> replaced(AuditQuery query, List<AuditEntryView> entries) {
+    boolean isFull = entries.size() >= query.limit();
+    return needsEveryLog(query)
+        ? replacedLogs.since(isFull ? entries.get(entries.size() - 1).at() : query.since())
+        : List.of();
+  }
+
+  /** Every server records the entries of the other kinds. */
+  private static boolean needsEveryLog(AuditQuery query) {
+    return query.kinds().contains(AuditKind.CHANGE) || query.kinds().contains(AuditKind.LOGIN);
+  }
+
   private JsonNode own(JsonNode question) throws IOException {
     AuditQuery query = AuditQuery.decode(question);
     List<JsonNode> own = log.newest(query);
@@ -147,8 +175,12 @@ public final class AuditResource implements AdminResource {
     }
     // A copy is listed before it is searched, so that the entries are as complete as it says.
     List<AuditView.Copy> kept = copies.list();
+    Map<String, Instant> completeLogs = copies.completeLogs();
     return AnswerJson.write(
-        new Found(query.choose(Stream.concat(own.stream(), copies.search(query).stream())), kept));
+        new Found(
+            query.choose(Stream.concat(own.stream(), copies.search(query).stream())),
+            kept,
+            completeLogs));
   }
 
   private static Set<AuditKind> kinds(Exchange exchange) {

@@ -51,6 +51,11 @@ final class AlertStateZnode implements AutoCloseable {
     return table.cached(KEY).orElse(AlertState.EMPTY);
   }
 
+  /** The state in ZooKeeper now. Blocks, and works before {@link #start}. */
+  AlertState read() {
+    return table.read(KEY).orElse(AlertState.EMPTY);
+  }
+
   /** Makes a change, and blocks. A change without effect on the known state costs no request. */
   void change(UnaryOperator<AlertState> change) {
     AlertState known = known();

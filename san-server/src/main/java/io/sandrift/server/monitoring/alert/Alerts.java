@@ -192,6 +192,17 @@ public final class Alerts implements AutoCloseable {
     return gone;
   }
 
+  /**
+   * When this server last left the cluster; now if no other server has recorded that. Call it
+   * before this server joins. Waits for ZooKeeper.
+   */
+  public Instant lastRan() {
+    AlertState.Presence presence = znode.read().servers().get(self.value());
+    return presence == null || presence.state() == AlertState.State.RUNNING
+        ? clock.instant()
+        : Instant.ofEpochMilli(presence.sinceMillis());
+  }
+
   private boolean isRunning(String server) {
     return membership.find(new ServerId(server)).isPresent();
   }

@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,16 +40,44 @@ public final class AuditCopies {
    *
    * @param readAt a time before the batches were read
    * @param maxFileBytes as in the original, so that the copy reaches as far back
+   * @param log the original's id, as in {@link ReplacedLogs}; null from a server of 0.8
    */
-  record Addition(List<AuditBatch> batches, Instant readAt, long maxFileBytes) {}
+  record Addition(
+      List<AuditBatch> batches, Instant readAt, long maxFileBytes, @Nullable String log) {}
 
   /**
    * How far a copy reaches.
    *
    * @param completeAt it has all entries that were recorded by then; null if it never had all
+   * @param log the id of the log that it continues; null if that is unknown
+   * @param completeLogs the last {@code completeAt} of each log that the server has had, by id
    */
-  record Kept(Map<AuditSeries, AuditPosition> positions, @Nullable Instant completeAt) {
-    static final Kept NOTHING = new Kept(Map.of(), null);
+  record Kept(
+      Map<AuditSeries, AuditPosition> positions,
+      @Nullable Instant completeAt,
+      @Nullable String log,
+      Map<String, Instant> completeLogs) {
+    static final Kept NOTHING = new Kept(Map.of(), null, null, Map.of());
+
+    Kept {
+      // Release 0.8 neither stores nor sends it.
+      completeLogs = Objects.requireNonNullElse(completeLogs, Map.of());
+    }
+
+    Kept after(Addition addition) {
+      List<AuditBatch> batches = addition.batches();
+      boolean isComplete = batches.stream().allMatch(AuditBatch::isLast);
+      boolean isSameLog = log == null || log.equals(addition.log());
+      Map<String, Instant> logs = new TreeMap<>(completeLogs);
+      if (isComplete && addition.log() != null) {
+        logs.put(addition.log(), addition.readAt());
+      }
+      return new Kept(
+          batches.stream().collect(Collectors.toMap(AuditBatch::series, AuditBatch::to)),
+          isComplete ? addition.readAt() : isSameLog ? completeAt : null,
+          addition.log(),
+          logs);
+    }
 
     AuditPosition position(AuditSeries series) {
       return positions.getOrDefault(series, AuditPosition.START);
@@ -81,12 +111,7 @@ public final class AuditCopies {
     for (AuditBatch batch : batches) {
       copy.addCopies(batch);
     }
-    Kept after =
-        new Kept(
-            batches.stream().collect(Collectors.toMap(AuditBatch::series, AuditBatch::to)),
-            batches.stream().allMatch(AuditBatch::isLast)
-                ? addition.readAt()
-                : before.completeAt());
+    Kept after = before.after(addition);
     DurableFiles.replace(place.resolve(STATE_FILE), Json.stored(FORMAT, after));
     return after;
   }
@@ -110,6 +135,15 @@ public final class AuditCopies {
       }
     }
     return copies;
+  }
+
+  /** When each log that has a copy here was last copied completely, by the log's id. */
+  public Map<String, Instant> completeLogs() throws IOException {
+    Map<String, Instant> logs = new TreeMap<>();
+    for (Path place : places()) {
+      logs.putAll(kept(place).completeLogs());
+    }
+    return logs;
   }
 
   private List<Path> places() throws IOException {

@@ -7,8 +7,9 @@ import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Whether the cluster keeps a second copy of each audit log. It is stored in ZooKeeper, so that it
- * also holds for servers that join later. Safe for all threads.
+ * Whether the cluster keeps a second copy of each audit log, which it does unless an administrator
+ * has turned that off. It is stored in ZooKeeper, so that it also holds for servers that join
+ * later. Safe for all threads.
  */
 public final class AuditCopySetting implements AutoCloseable {
   private static final int FORMAT = 1;
@@ -21,9 +22,10 @@ public final class AuditCopySetting implements AutoCloseable {
 
   public AuditCopySetting(CuratorFramework zookeeper) {
     this.table =
-        ZnodeTable.beneath(
+        ZnodeTable.single(
             zookeeper,
             ZnodeTree.AUDIT.path(),
+            KEY,
             ZnodeTable.Format.json(FORMAT, Stored.class, CatalogException::ofTable));
   }
 
@@ -35,7 +37,7 @@ public final class AuditCopySetting implements AutoCloseable {
 
   /** Doesn't block. */
   public boolean isEnabled() {
-    return table.cached(KEY).map(Stored::enabled).orElse(false);
+    return table.cached(KEY).map(Stored::enabled).orElse(true);
   }
 
   /** Waits for ZooKeeper. */

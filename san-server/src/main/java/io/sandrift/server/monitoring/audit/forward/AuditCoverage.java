@@ -4,15 +4,17 @@ import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.audit.AuditView;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Says of each absent server whether a copy stands in for it in a search of the audit log, or
- * whether the result is incomplete. Pure.
+ * Says of each absent or replaced server whether a copy stands in for it in a search of the audit
+ * log, or whether the result is incomplete. Pure.
  *
  * @param missing the servers without a copy, or with one that had fallen behind
  * @param copies the newest copy of each absent server
@@ -41,5 +43,37 @@ public record AuditCoverage(List<MissingServer> missing, List<AuditView.Copy> co
           }
         });
     return new AuditCoverage(missing, copies);
+  }
+
+  /**
+   * Adds the replaced logs of which no copy is complete.
+   *
+   * @param completeLogs see {@link AuditCopies#completeLogs}; one for each server that answered
+   */
+  public AuditCoverage withReplaced(
+      List<ReplacedLogs.Replaced> replaced, List<Map<String, Instant>> completeLogs) {
+    List<MissingServer> all = new ArrayList<>(missing);
+    for (ReplacedLogs.Replaced lost : replaced) {
+      Optional<Instant> completeAt =
+          completeLogs.stream()
+              .flatMap(logs -> Stream.ofNullable(logs.get(lost.log())))
+              .max(Comparator.naturalOrder());
+      if (completeAt.filter(time -> !time.plus(MAX_LAG).isBefore(lost.lastRan())).isEmpty()) {
+        all.add(gap(lost, completeAt));
+      }
+    }
+    return new AuditCoverage(all, copies);
+  }
+
+  private static MissingServer gap(ReplacedLogs.Replaced lost, Optional<Instant> completeAt) {
+    return new MissingServer(
+        lost.server(),
+        "server %s was replaced, and the changes and logins that went to it %suntil %s may be missing"
+            .formatted(
+                lost.server(),
+                completeAt
+                    .map(time -> "from " + time.truncatedTo(ChronoUnit.SECONDS) + " ")
+                    .orElse(""),
+                lost.lastRan().truncatedTo(ChronoUnit.SECONDS)));
   }
 }

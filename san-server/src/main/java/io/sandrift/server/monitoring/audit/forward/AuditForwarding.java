@@ -75,6 +75,7 @@ public final class AuditForwarding implements AutoCloseable {
   private final Supplier<List<Channel>> channels;
   private final ChannelSender transport;
   private final AuditCopySetting copySetting;
+  private final ReplacedLogs replacedLogs;
   private final Membership membership;
   private final PeerCalls calls;
   private final InstantSource clock;
@@ -96,6 +97,7 @@ public final class AuditForwarding implements AutoCloseable {
       Supplier<List<Channel>> channels,
       ChannelSender transport,
       AuditCopySetting copySetting,
+      ReplacedLogs replacedLogs,
       Membership membership,
       PeerCalls calls,
       InstantSource clock) {
@@ -104,6 +106,7 @@ public final class AuditForwarding implements AutoCloseable {
     this.channels = channels;
     this.transport = transport;
     this.copySetting = copySetting;
+    this.replacedLogs = replacedLogs;
     this.membership = membership;
     this.calls = calls;
     this.clock = clock;
@@ -117,6 +120,10 @@ public final class AuditForwarding implements AutoCloseable {
 
   public AuditCopies copies() {
     return copies;
+  }
+
+  public ReplacedLogs replacedLogs() {
+    return replacedLogs;
   }
 
   public AuditCopySetting copySetting() {
@@ -167,7 +174,8 @@ public final class AuditForwarding implements AutoCloseable {
     for (String id : removed) {
       Objects.requireNonNull(forwarders.remove(id)).stopSoon(() -> deletePositions(id));
     }
-    if (!copySetting.isEnabled()) {
+    // A server that runs alone has nowhere to copy to, and that is no fault of the copy.
+    if (!copySetting.isEnabled() || membership.members().size() < 2) {
       copier.ifPresent(running -> running.stopSoon(() -> {}));
       copier = Optional.empty();
     } else if (copier.isEmpty()) {
@@ -179,7 +187,11 @@ public final class AuditForwarding implements AutoCloseable {
                       run(
                           "audit-copy",
                           new CopyDestination(
-                              () -> keeper(member), trail.maxFileBytes(), this::copy, clock)));
+                              () -> keeper(member),
+                              trail.maxFileBytes(),
+                              replacedLogs.ownLog(),
+                              this::copy,
+                              clock)));
     }
   }
 

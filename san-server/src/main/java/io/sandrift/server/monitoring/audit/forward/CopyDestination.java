@@ -31,6 +31,7 @@ final class CopyDestination implements AuditDestination {
 
   private final Supplier<Optional<Member>> keepers;
   private final long maxFileBytes;
+  private final String log;
   private final Transport transport;
   private final InstantSource clock;
   private volatile Optional<Member> keeper = Optional.empty();
@@ -39,14 +40,17 @@ final class CopyDestination implements AuditDestination {
 
   /**
    * @param keepers gives the server that is to keep the copy now
+   * @param log the id of this server's log
    */
   CopyDestination(
       Supplier<Optional<Member>> keepers,
       long maxFileBytes,
+      String log,
       Transport transport,
       InstantSource clock) {
     this.keepers = keepers;
     this.maxFileBytes = maxFileBytes;
+    this.log = log;
     this.transport = transport;
     this.clock = clock;
   }
@@ -74,7 +78,8 @@ final class CopyDestination implements AuditDestination {
       throw new DeliveryException("no other server can keep it; start, upgrade or add one");
     }
     kept =
-        transport.send(chosen.get().id(), new AuditCopies.Addition(batches, readAt, maxFileBytes));
+        transport.send(
+            chosen.get().id(), new AuditCopies.Addition(batches, readAt, maxFileBytes, log));
     lastSent = readAt;
   }
 

@@ -43,6 +43,7 @@ class AuditCopyTest {
   @TempDir private Path directory;
   private Instant now = NOON;
   private Optional<Member> keeper = Optional.of(member("b", ""));
+  private String log = "first";
   private AuditTrail trail;
   private AuditSender sender;
 
@@ -51,7 +52,9 @@ class AuditCopyTest {
     trail = new AuditTrail(directory.resolve("a"), FILE_BYTES);
     sender =
         new AuditSender(
-            trail, new CopyDestination(() -> keeper, FILE_BYTES, this::call, () -> now), () -> now);
+            trail,
+            new CopyDestination(() -> keeper, FILE_BYTES, log, this::call, () -> now),
+            () -> now);
   }
 
   private AuditCopies.Kept call(ServerId server, AuditCopies.Addition addition)
@@ -214,6 +217,62 @@ class AuditCopyTest {
             new AuditView.Copy("c", "b", NOON));
 
     assertThat(AuditCoverage.of(Map.of(GONE, NOON), copies).missing()).containsExactly(GONE);
+  }
+
+  @Test
+  void aCopyThatContinuesWithANewLogStillCoversTheReplacedOne() throws IOException {
+    record(trail, 1, 2);
+    drain(sender);
+    replaceServer();
+
+    assertThat(gapsIfReplacedAt(NOON)).isEmpty();
+  }
+
+  @Test
+  void theCopyOfANewLogDoesNotHideThatTheReplacedOneWasBehind() throws IOException {
+    record(trail, 1, 2);
+    drain(sender);
+    replaceServer();
+
+    assertThat(gapsIfReplacedAt(NOON.plusSeconds(600)))
+        .singleElement()
+        .extracting(MissingServer::reason)
+        .asString()
+        .contains("from " + NOON + " until " + NOON.plusSeconds(600));
+  }
+
+  @Test
+  void aReplacedLogWithoutACopyLeavesTheResultIncomplete() throws IOException {
+    replaceServer();
+
+    assertThat(gapsIfReplacedAt(NOON)).extracting(MissingServer::server).containsExactly("a");
+  }
+
+  /** Starts with an empty log an hour later, and copies that. */
+  private void replaceServer() throws IOException {
+    Files.move(directory.resolve("a"), directory.resolve("lost"));
+    log = "second";
+    now = NOON.plusSeconds(3600);
+    start();
+    record(trail, 3, 3);
+    drain(sender);
+  }
+
+  private List<MissingServer> gapsIfReplacedAt(Instant lastRan) throws IOException {
+    return AuditCoverage.of(Map.of(), List.of())
+        .withReplaced(
+            List.of(new ReplacedLogs.Replaced("a", "first", lastRan)),
+            List.of(copiesAt("b").completeLogs()))
+        .missing();
+  }
+
+  @Test
+  void aCopyOfRelease08IsContinued() throws IOException {
+    Path state = Files.createDirectories(directory.resolve("b/a")).resolve("copy.json");
+    Files.writeString(state, "{\"format\":1,\"positions\":{},\"completeAt\":\"" + NOON + "\"}");
+
+    assertThat(copiesAt("b").list()).containsExactly(new AuditView.Copy("a", "b", NOON));
+    assertThat(copiesAt("b").completeLogs()).isEmpty();
   }
 
   private static Member member(String id, String zone) {

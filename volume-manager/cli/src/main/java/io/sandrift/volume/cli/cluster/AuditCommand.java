@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     description = {
       "Show what happened, the newest first: changes and who made them, refused logins, lost servers, alerts.",
       "",
-      "Changes and logins are kept by the server that was asked, in audit/ in its data directory. 'audit copy on' keeps a second copy, and 'notify add' forwards them. Every server keeps the servers' and alerts' history."
+      "Changes and logins are kept by the server that was asked, in audit/ in its data directory. Another server keeps a second copy, and 'notify add' forwards them. Every server keeps the servers' and alerts' history."
     },
     subcommands = {AuditStatusCommand.class, AuditCopyCommand.class},
     footer = {

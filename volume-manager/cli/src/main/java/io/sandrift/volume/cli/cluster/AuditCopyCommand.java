@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Keep a second copy of each server's audit log at another server, or stop that.",
       "",
-      "With it, 'sandrift audit' is complete while a server is away, and after it is replaced. Turning it off deletes no copy."
+      "It is on by default. With it, 'sandrift audit' is complete while a server is away, and after it is replaced. Turning it off deletes no copy."
     },
     exitCodeList = "4:a server has not been upgraded",
     footer = {"  sandrift audit copy on", "  sandrift audit copy off"})

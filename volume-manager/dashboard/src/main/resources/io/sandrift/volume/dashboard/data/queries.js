@@ -41,15 +41,16 @@ export function redraw() {
  * @param topics of the event stream that make it stale
  * @param seconds after which it is stale anyway
  * @param slot paths of one slot replace each other, and the old answer stays in view until the new one is there
+ * @param explainsMissing the page itself says which servers the answer lacks
  */
-export function read(path, topics = [], { seconds = USUAL_SECONDS, slot = path } = {}) {
+export function read(path, topics = [], { seconds = USUAL_SECONDS, slot = path, explainsMissing = false } = {}) {
   let query = queries.get(slot);
   if (query?.path !== path) {
     query = { path, value: query?.value };
     queries.set(slot, query);
     ask(query);
   }
-  return Object.assign(query, { topics, seconds, isRead: true }).value;
+  return Object.assign(query, { topics, seconds, explainsMissing, isRead: true }).value;
 }
 
 async function ask(query) {
@@ -95,6 +96,8 @@ export function isStuck() {
 export function troubles() {
   const shown = [...queries.values()].filter((query) => query.isRead);
   const errors = shown.filter(({ error }) => error && error.status !== 404).map(({ error }) => error.message);
-  const missing = shown.flatMap(({ value }) => (Array.isArray(value?.missing) ? value.missing : []));
+  const missing = shown
+    .filter(({ explainsMissing }) => !explainsMissing)
+    .flatMap(({ value }) => (Array.isArray(value?.missing) ? value.missing : []));
   return { errors: [...new Set(errors)], silent: [...new Set(missing.map((each) => each.server))].sort() };
 }

@@ -15,6 +15,7 @@ import {
   facts,
   loading,
   moment,
+  notice,
   prose,
   row,
   small,
@@ -80,12 +81,14 @@ export function eventLog(ofVolume) {
     until,
     volume: ofVolume ?? route().query.volume?.toLowerCase(),
   };
-  const entries = read(
+  const audit = read(
     withQuery("/v1/audit", { ...wanted, limit: PAGE_ENTRIES }),
     ["volumes", "snapshots", "access", "servers", "policies", "limits", "alerts"],
-    { slot: `events of ${ofVolume}` },
-  )?.entries;
+    { slot: `events of ${ofVolume}`, explainsMissing: true },
+  );
+  const entries = audit?.entries;
   return [
+    ...(audit?.missing ?? []).map(({ reason }) => notice("warn", `This history is incomplete: ${reason}.`)),
     box(
       "panel",
       box(
