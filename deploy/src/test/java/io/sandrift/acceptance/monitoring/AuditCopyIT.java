@@ -1,32 +1,21 @@
 package io.sandrift.acceptance.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.FaultyDisk;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.load.Ports;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.Member;
-import io.sandrift.load.membership.Membership;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Set;
-import java.util.UUID;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The second copy of the audit log, while servers are lost, replaced, or not yet upgraded. */
+/** The second copy of the audit log, while servers are lost or replaced. */
 @Tag("long")
 @Tag("security")
 @Timeout(400)
@@ -99,7 +88,7 @@ class AuditCopyIT {
   void withoutACopyAnAbsentOrReplacedServerIsReported() throws Exception {
     try (RunningCluster cluster = RunningCluster.start(2, directory)) {
       RunningCluster.Server lost = cluster.server(2);
-      cluster.sandrift("audit", "copy", "off");
+      awaitCopy(cluster, lost, cluster.server(1));
       lost.stop();
       FaultyDisk.delete(cluster.dataOf(cluster.server(1)).resolve("audit/copies"));
 
@@ -108,43 +97,6 @@ class AuditCopyIT {
       replace(cluster, lost);
 
       cluster.awaitOutput("audit", "incomplete: server " + lost.id() + " was replaced", TIMEOUT);
-    }
-  }
-
-  @Test
-  void aClusterWithAnOlderServerRefusesCopiesAndChannels() throws Exception {
-    try (RunningCluster cluster = RunningCluster.start(1, directory);
-        CuratorFramework zookeeper =
-            CuratorFrameworkFactory.newClient(
-                cluster.zookeeper().getConnectString(), new RetryOneTime(100))) {
-      zookeeper.start();
-      String unused = Ports.nextAddress();
-      try (Membership older = new Membership(zookeeper)) {
-        older.register(
-            new Member(
-                new ServerId("old"),
-                UUID.randomUUID(),
-                List.of(unused),
-                unused,
-                unused,
-                1,
-                Set.of(),
-                "0.7.0",
-                Instant.now(),
-                Set.of("peer-8")));
-        cluster.awaitOutput("audit status", "incomplete: server old is too old", TIMEOUT);
-
-        for (String command :
-            List.of(
-                "audit copy on",
-                "notify add siem --syslog " + unused,
-                "notify add siem --audit-webhook http://" + unused)) {
-          assertThat(Sandrift.runHere(cluster.liveAdmin(), 4, command))
-              .contains("upgrade old first");
-        }
-      }
-
-      await().atMost(TIMEOUT).untilAsserted(() -> cluster.sandrift("audit", "copy", "on"));
     }
   }
 }

@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
       "",
       "It is on by default. With it, 'sandrift audit' is complete while a server is away, and after it is replaced. Turning it off deletes no copy."
     },
-    exitCodeList = "4:a server has not been upgraded",
     footer = {"  sandrift audit copy on", "  sandrift audit copy off"})
 final class AuditCopyCommand implements Runnable {
 
