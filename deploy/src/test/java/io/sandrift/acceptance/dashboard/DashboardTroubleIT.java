@@ -144,7 +144,8 @@ class DashboardTroubleIT {
   @Order(0)
   @Tag("S11")
   void anOpenVolumeWithChapSaysThatHostsNeedTheSecret() throws Exception {
-    Map<String, Object> chap = Map.of("user", "ann", "secret", "twelve-or-more-characters");
+    Map<String, Object> chap =
+        Map.of("user", "ann", "secret", "twelve-or-more-characters", "keepSessions", true);
     cluster.send(cluster.server(1), "PUT", "/v1/volumes/db-3/access/chap", chap).get();
 
     dashboard.open("/volumes/db-3/access");

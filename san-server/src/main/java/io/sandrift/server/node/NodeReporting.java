@@ -82,8 +82,7 @@ record NodeReporting(Notifications notifications, AuditForwarding audit, ServerR
                 trail,
                 notifications.tables()::channels,
                 sender,
-                copySetting,
-                replacedLogs,
+                new AuditForwarding.Tables(copySetting, replacedLogs),
                 cluster.membership(),
                 cluster.peers().calls(),
                 clock));

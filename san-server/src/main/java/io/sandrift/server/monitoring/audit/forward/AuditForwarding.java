@@ -52,6 +52,9 @@ public final class AuditForwarding implements AutoCloseable {
   private static final Topic<AuditCopies.Addition, AuditCopies.Kept> COPY =
       Topic.json("audit.copy", AuditCopies.Addition.class, AuditCopies.Kept.class);
 
+  /** What ZooKeeper stores about the audit logs. The caller starts and closes both. */
+  public record Tables(AuditCopySetting copySetting, ReplacedLogs replacedLogs) {}
+
   /** A sender and its thread. */
   private record Running(AuditSender sender, Worker thread) {
     void stopSoon(Runnable cleanUp) {
@@ -94,8 +97,7 @@ public final class AuditForwarding implements AutoCloseable {
       AuditTrail trail,
       Supplier<List<Channel>> channels,
       ChannelSender transport,
-      AuditCopySetting copySetting,
-      ReplacedLogs replacedLogs,
+      Tables tables,
       Membership membership,
       PeerCalls calls,
       InstantSource clock) {
@@ -103,8 +105,8 @@ public final class AuditForwarding implements AutoCloseable {
     this.trail = trail;
     this.channels = channels;
     this.transport = transport;
-    this.copySetting = copySetting;
-    this.replacedLogs = replacedLogs;
+    this.copySetting = tables.copySetting();
+    this.replacedLogs = tables.replacedLogs();
     this.membership = membership;
     this.calls = calls;
     this.clock = clock;
