@@ -52,6 +52,9 @@ public final class AuditForwarding implements AutoCloseable {
   private static final Topic<AuditCopies.Addition, AuditCopies.Kept> COPY =
       Topic.json("audit.copy", AuditCopies.Addition.class, AuditCopies.Kept.class);
 
+  /** What ZooKeeper stores about the audit logs. The caller starts and closes both. */
+  public record Tables(AuditCopySetting copySetting, ReplacedLogs replacedLogs) {}
+
   /** A sender and its thread. */
   private record Running(AuditSender sender, Worker thread) {
     void stopSoon(Runnable cleanUp) {
@@ -73,6 +76,7 @@ public final class AuditForwarding implements AutoCloseable {
   private final Supplier<List<Channel>> channels;
   private final ChannelSender transport;
   private final AuditCopySetting copySetting;
+  private final ReplacedLogs replacedLogs;
   private final Membership membership;
   private final PeerCalls calls;
   private final InstantSource clock;
@@ -93,7 +97,7 @@ public final class AuditForwarding implements AutoCloseable {
       AuditTrail trail,
       Supplier<List<Channel>> channels,
       ChannelSender transport,
-      AuditCopySetting copySetting,
+      Tables tables,
       Membership membership,
       PeerCalls calls,
       InstantSource clock) {
@@ -101,7 +105,8 @@ public final class AuditForwarding implements AutoCloseable {
     this.trail = trail;
     this.channels = channels;
     this.transport = transport;
-    this.copySetting = copySetting;
+    this.copySetting = tables.copySetting();
+    this.replacedLogs = tables.replacedLogs();
     this.membership = membership;
     this.calls = calls;
     this.clock = clock;
@@ -115,6 +120,10 @@ public final class AuditForwarding implements AutoCloseable {
 
   public AuditCopies copies() {
     return copies;
+  }
+
+  public ReplacedLogs replacedLogs() {
+    return replacedLogs;
   }
 
   public AuditCopySetting copySetting() {
@@ -160,7 +169,8 @@ public final class AuditForwarding implements AutoCloseable {
     for (String id : removed) {
       Objects.requireNonNull(forwarders.remove(id)).stopSoon(() -> deletePositions(id));
     }
-    if (!copySetting.isEnabled()) {
+    // A server that runs alone has nowhere to copy to, and that is no fault of the copy.
+    if (!copySetting.isEnabled() || membership.members().size() < 2) {
       copier.ifPresent(running -> running.stopSoon(() -> {}));
       copier = Optional.empty();
     } else if (copier.isEmpty()) {
@@ -172,7 +182,11 @@ public final class AuditForwarding implements AutoCloseable {
                       run(
                           "audit-copy",
                           new CopyDestination(
-                              () -> keeper(member), trail.maxFileBytes(), this::copy, clock)));
+                              () -> keeper(member),
+                              trail.maxFileBytes(),
+                              replacedLogs.ownLog(),
+                              this::copy,
+                              clock)));
     }
   }
 
