@@ -251,7 +251,6 @@ class DashboardAdminIT {
 
     dashboard.act(
         "add-channel", "name=siem", "kind=syslog", "address=tcp://" + Ports.nextAddress());
-    dashboard.act("start-audit-copy");
 
     dashboard.awaitText("#page", "channel siem");
     dashboard.awaitText("#page", "siem failed at server-1: syslog receiver");
@@ -259,6 +258,7 @@ class DashboardAdminIT {
     dashboard.act("stop-audit-copy");
     dashboard.act("remove-channel");
     dashboard.awaitText("#page", "exists only on that server");
+    dashboard.act("start-audit-copy");
   }
 
   @Test

@@ -233,7 +233,8 @@ final class AdminResources {
 
   private List<AdminResource> volumes() {
     AccessResource access =
-        new AccessResource(catalog, volumes.access().lists(), link, distribution, ending);
+        new AccessResource(
+            catalog, volumes.access().lists(), link, volumes.access().authentication(), ending);
     ReplicaAdmission admission = jobs.queries().admission();
     DefaultCacheMode cacheMode =
         new DefaultCacheMode(CacheMode.of(settings.get(ServerSettings.VOLUME_CACHE_MODE)));
@@ -529,6 +530,7 @@ final class AdminResources {
         new AuditResource(
             jobs.audit(),
             jobs.reporting().audit().copies(),
+            jobs.reporting().audit().replacedLogs(),
             status,
             peerRequests,
             history.alerts()::goneSince,

@@ -426,7 +426,7 @@ public final class ServerSettings {
           "volume.replicas",
           SettingType.choice("-", "auto", "1", "2", "3"),
           "auto",
-          "Default number of replicas of a new volume; auto: 2 with two servers or more, else 1.");
+          "Default number of replicas of a new volume; auto: 2, of which a single server's volumes get the second when a server joins.");
 
   public static final Setting<String> VOLUME_CACHE_MODE =
       declare(
