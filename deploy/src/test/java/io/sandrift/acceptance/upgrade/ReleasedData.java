@@ -1,6 +1,5 @@
 package io.sandrift.acceptance.upgrade;
 
-import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -19,14 +18,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The data that a released version stored: the data directory of a one-server demo, as {@code
- * released/<commit>.zip} among the tests' resources. To add another version's data:
- *
- * <ol>
- *   <li>start that version: {@code sandrift demo --servers 1 --data-dir kept}
- *   <li>run {@link #main} of this class with its portal and its admin address
- *   <li>stop it, and pack the directory: {@code (cd kept && zip -9r ../<commit>.zip . -x "*.so")}
- * </ol>
+ * The data that release 0.1 stored: the data directory of a one-server demo, as {@code
+ * released/<commit>.zip} among the tests' resources. The later releases have larger archives: see
+ * {@link Release}.
  */
 final class ReleasedData {
 
@@ -130,47 +124,5 @@ final class ReleasedData {
       throws Exception {
     return initiator.open(
         DeviceUrl.parse("iscsi://" + portal + "/iqn.2026-11.io.sandrift:" + volume + "/0"));
-  }
-
-  /**
-   * Fills a running demo.
-   *
-   * @param arguments its portal and its admin address, each HOST:PORT
-   */
-  public static void main(String[] arguments) throws Exception {
-    String portal = arguments[0];
-    String admin = arguments[1];
-    Path secret =
-        Files.createTempFile(
-            "secret",
-            "",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(secret, SECRET + "\n");
-    for (String command :
-        List.of(
-            "volume create striped --size 32MiB --partitions 8 --open",
-            "volume create large-blocks --size 8MiB --block-size 4096 --partitions 4 --open",
-            "volume create guarded --size 8MiB --service-class gold",
-            "access close guarded",
-            "access allow guarded --initiator " + ALLOWED,
-            "access chap guarded --user " + CHAP_USER + " --secret-file " + secret,
-            "policy set gold intake -p silence=15")) {
-      Sandrift.run((command + " --admin " + admin).split(" ")).expectSuccess();
-    }
-    Files.delete(secret);
-    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {
-      for (Written written : WRITTEN) {
-        try (BlockDevice device = open(initiator, portal, written.volume())) {
-          for (int block = 0; block < written.sizeBytes() / BLOCK; block += written.every()) {
-            device.write((long) block * BLOCK, text(written, block));
-          }
-          if (written.equals(WRITTEN.get(0))) {
-            device.unmap(UNMAPPED_FROM, UNMAPPED_TO - UNMAPPED_FROM);
-          }
-          device.flush();
-        }
-      }
-    }
-    System.exit(0);
   }
 }
