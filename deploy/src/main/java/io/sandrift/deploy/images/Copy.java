@@ -58,20 +58,30 @@ public final class Copy {
 
   /** Compares what the source gives with what the endpoint has, zeros too. */
   public void verify(Source source, CopyEndpoint endpoint, long totalBytes) throws IOException {
-    scan(source, new VerifyingSink(endpoint), new Progress(err, "verified", totalBytes));
+    verify(source, new VerifyingSink(endpoint), totalBytes);
+  }
+
+  /** Reads a source again, into a sink that compares it with the first pass. */
+  public void verify(Source source, Sink comparison, long totalBytes) throws IOException {
+    scan(source, comparison, new Progress(err, "verified", totalBytes), bytesPerSecond);
   }
 
   /** Reads a source to its end, so that it runs its own integrity checks. */
   public void check(Source source, long totalBytes) throws IOException {
-    scan(source, chunk -> {}, new Progress(err, "checked", totalBytes));
+    scan(source, chunk -> {}, new Progress(err, "checked", totalBytes), 0);
   }
 
-  private static void scan(Source source, Sink sink, Progress progress) throws IOException {
+  private static void scan(Source source, Sink sink, Progress progress, long bytesPerSecond)
+      throws IOException {
+    CopyRateLimiter pace = new CopyRateLimiter(bytesPerSecond);
     long done = 0;
+    long read = 0;
     for (Chunk chunk = source.next(); chunk != null; chunk = source.next()) {
       sink.put(chunk);
       done += chunk.length();
+      read += chunk.dataBytes();
       progress.at(done);
+      pace.at(read);
     }
     sink.settle();
     progress.end(done);

@@ -56,10 +56,7 @@ final class VerifyingSink implements Sink {
               ? -1
               : Objects.requireNonNullElse(data, Chunk.zeroBytes(part.length())).mismatch(read);
       if (difference >= 0) {
-        throw new IOException(
-            "the copy differs from the source from byte "
-                + (part.offset() + difference)
-                + " on; was one of them written meanwhile?");
+        throw new CopyMismatchException(part.offset() + difference);
       }
     }
   }

@@ -77,15 +77,14 @@ class VolumeCopyIT {
       Sandrift.call("volume", "create", "v", "--size", SIZE_MIB + "MiB", "--admin", server.admin())
           .expectSuccess();
       run(server, "volume", "import", "v", "--from", backup.toString()).expectSuccess();
-      String[] export = {"volume", "export", "v", "--to", image.toString()};
+      Sandrift.call("snapshot", "create", "v:a", "--admin", server.admin()).expectSuccess();
+      String[] export = {"volume", "export", "v", "--snapshot=a", "--format=raw", "--to=" + image};
       killWhenSomeIsDone(command(server, append(export, "--rate", "2MiB")));
-      Files.move(image, files.resolve("cut off"));
       Files.copy(backup, image);
       assertThat(run(server, export).exitCode()).isEqualTo(4);
       assertThat(Files.mismatch(image, backup)).isEqualTo(-1);
 
       Files.delete(image);
-      Files.move(files.resolve("cut off"), image);
       assertThat(run(server, export).expectSuccess().output())
           .contains("were copied by an earlier run");
       assertThat(Files.mismatch(image, backup)).isEqualTo(-1);

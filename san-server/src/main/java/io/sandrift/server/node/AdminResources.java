@@ -208,6 +208,7 @@ final class AdminResources {
             volumes.upkeep().snapshots().lineages(),
             volumes.access().imports(),
             volumes.access().lists(),
+            mounts::clientsOf,
             link,
             clock);
     disks =

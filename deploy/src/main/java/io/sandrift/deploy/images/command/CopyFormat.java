@@ -1,6 +1,6 @@
 package io.sandrift.deploy.images.command;
 
-/** The file formats of imports and exports, spelled as in {@code --format}. */
+/** The file formats of exports, spelled as in {@code --format}. */
 enum CopyFormat {
   backup,
   raw

@@ -142,13 +142,25 @@ final class CopyJob {
   }
 
   BlockDevice openVolume() throws IOException {
-    return openOurs(url(volume.find().url()), 0);
+    return requireOwn(openOurs(url(volume.find().url()), 0));
   }
 
   /** Opens the volume, which may just have been created or grown to that size. */
   BlockDevice openVolume(long sizeBytes) throws IOException {
-    return PropagationRetry.retryOn(
-        ExitCode.UNREACHABLE, () -> openOurs(url(volume.find().url()), sizeBytes));
+    return requireOwn(
+        PropagationRetry.retryOn(
+            ExitCode.UNREACHABLE, () -> openOurs(url(volume.find().url()), sizeBytes)));
+  }
+
+  /** All checks go by the volume's name, so a URL must not lead to another disk. */
+  private BlockDevice requireOwn(BlockDevice device) {
+    if (volume.state().filter(now -> now.serial().equals(device.info().serial())).isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "volume '%s' is not the disk at its URL; do --admin and --volume-url name the same cluster and volume?"
+              .formatted(volume.name()));
+    }
+    return device;
   }
 
   /** Publishes the snapshot until the run ends, unless it is published anyway. */
@@ -220,6 +232,25 @@ final class CopyJob {
             .map(each -> new Range(each.offset(), each.length(), each.isZero()))
             .toList(),
         changes.nextOffset());
+  }
+
+  /**
+   * Refuses a volume that is protected or in use, before an import's long preparations. The server
+   * checks again when the import begins to write.
+   */
+  void requireReplaceable(VolumeAddress.State state) {
+    if (state.isProtected()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "volume '%1$s' is protected; an admin lifts that with 'sandrift volume unprotect %1$s'"
+              .formatted(volume.name()));
+    }
+    if (state.sessions() > 0) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "volume '%s' is in use; log its initiators out, which 'sandrift session list' shows"
+              .formatted(volume.name()));
+    }
   }
 
   CommandFailure refusalToReplaceData() {

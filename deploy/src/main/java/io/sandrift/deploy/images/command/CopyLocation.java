@@ -43,6 +43,14 @@ record CopyLocation(String text) {
     }
   }
 
+  /** Whether it exists, and is neither a file, a directory nor a stream. */
+  boolean isBlockDevice() {
+    return Files.exists(file())
+        && !Files.isRegularFile(file())
+        && !Files.isDirectory(file())
+        && !isStream();
+  }
+
   Path file() {
     return Path.of(text).toAbsolutePath();
   }

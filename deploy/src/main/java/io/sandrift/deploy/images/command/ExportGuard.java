@@ -49,6 +49,11 @@ final class ExportGuard {
     return isDamaged;
   }
 
+  /** Whether the source is a backup's standby, which hosts can't write to. */
+  boolean isOfStandby() {
+    return applied != null;
+  }
+
   /**
    * Returns the string that identifies the source in a checkpoint. For a standby, it changes with
    * each backup.
@@ -61,7 +66,7 @@ final class ExportGuard {
     if (check() != isDamaged || (snapshot == null && job.volume().branch() != branch)) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "'%s' was restored, rolled back or damaged during the export; repeat it with --restart"
+          "'%s' was restored, rolled back or damaged during the export; repeat it"
               .formatted(name()));
     }
   }
@@ -85,13 +90,10 @@ final class ExportGuard {
   /** Returns whether the source is damaged. */
   private boolean check() {
     VolumeAddress volume = job.volume();
-    if (snapshot == null && volume.givenUrl().isPresent()) {
-      return false;
-    }
     if (applied != null && !isStill(applied)) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "standby '%s' is taking a newer backup, or has changed; repeat the export with --restart when 'sandrift backup status' shows no job, or export a snapshot"
+          "standby '%s' is taking a newer backup, or has changed; repeat the export when 'sandrift backup status' shows no job, or export a snapshot"
               .formatted(volume.name()));
     }
     if (snapshot == null && applied == null && volume.imports().incomplete().isPresent()) {
@@ -112,7 +114,7 @@ final class ExportGuard {
   }
 
   private static @Nullable SnapshotName appliedBackup(VolumeAddress volume) {
-    if (volume.givenUrl().isPresent() || !volume.imports().isStandby()) {
+    if (!volume.imports().isStandby()) {
       return null;
     }
     return volume.snapshots().of(volume.name()).stream()

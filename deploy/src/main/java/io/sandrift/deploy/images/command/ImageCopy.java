@@ -2,11 +2,16 @@ package io.sandrift.deploy.images.command;
 
 import io.sandrift.deploy.images.Checkpoint;
 import io.sandrift.deploy.images.CopyEndpoint;
+import io.sandrift.deploy.images.CopyMismatchException;
+import io.sandrift.deploy.images.DamagedRanges;
+import io.sandrift.deploy.images.EndpointSink;
 import io.sandrift.deploy.images.EndpointSource;
+import io.sandrift.deploy.images.Source;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a resumable raw copy between disks and image files, and checks that their sizes and sector
@@ -14,26 +19,77 @@ import java.util.function.Consumer;
  */
 final class ImageCopy {
 
+  /** When a copy is compared with its source, even without {@code --verify}. */
+  enum Comparison {
+    /** The source can't change, and nobody else writes to the destination. */
+    ON_REQUEST,
+
+    /** Either side may have changed since an earlier run. */
+    IF_RESUMED,
+
+    /**
+     * The source may be in use. If a second pass reads the same data, the copy shows the moment
+     * between the passes.
+     */
+    ALWAYS
+  }
+
   private ImageCopy() {}
 
   /**
+   * @param checkpoint null if the copy can't be resumed
    * @param advice takes what the user should do if the copy fails from then on
    */
   static void run(
       CopyJob job,
       CopyEndpoint from,
       CopyEndpoint to,
-      Checkpoint checkpoint,
+      @Nullable Checkpoint checkpoint,
+      Comparison comparison,
       Consumer<String> advice)
       throws IOException {
-    advice.accept("repeat the same command to resume");
-    job.copy().resume(from, to, checkpoint, job.damage());
-    if (job.options().isVerify()) {
-      advice.accept("the same command verifies again, and with --restart it copies anew");
-      job.copy()
-          .verify(new EndpointSource(from, from.rangesFrom(0), job.damage()), to, from.sizeBytes());
+    boolean isResumed = checkpoint != null && checkpoint.done() > 0;
+    if (checkpoint == null) {
+      advice.accept("repeat the command");
+      job.copy().run(source(job, from), EndpointSink.replacing(to), from.sizeBytes());
+    } else {
+      advice.accept("repeat the same command to resume");
+      job.copy().resume(from, to, checkpoint, job.damage());
     }
-    checkpoint.delete();
+    try {
+      if (job.options().isVerify() || needs(comparison, isResumed, job.damage())) {
+        job.copy().verify(source(job, from), to, from.sizeBytes());
+      }
+    } catch (CopyMismatchException e) {
+      forget(checkpoint);
+      if (!isResumed) {
+        advice.accept("stop whatever writes to the source, and repeat with --overwrite");
+        throw e;
+      }
+      job.tell("What the earlier run has copied is out of date; copying everything again.");
+      run(job, from, to, checkpoint, comparison, advice);
+    }
+    forget(checkpoint);
+  }
+
+  /** A failing drive reads differently each time, and a second pass would strain it further. */
+  private static boolean needs(Comparison comparison, boolean isResumed, DamagedRanges damage) {
+    return switch (comparison) {
+      case ON_REQUEST -> false;
+      case IF_RESUMED -> isResumed;
+      case ALWAYS -> isResumed || damage.ranges().isEmpty();
+    };
+  }
+
+  private static void forget(@Nullable Checkpoint checkpoint) throws IOException {
+    if (checkpoint != null) {
+      checkpoint.delete();
+    }
+  }
+
+  /** Reads the whole of an endpoint. */
+  static Source source(CopyJob job, CopyEndpoint from) {
+    return new EndpointSource(from, from.rangesFrom(0), job.damage());
   }
 
   static void requireFit(long size, long destinationBytes, int blockBytes) {

@@ -2,24 +2,33 @@ package io.sandrift.deploy.images.command;
 
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
+import io.sandrift.deploy.devices.DeviceUsers;
 import io.sandrift.deploy.images.Checkpoint;
 import io.sandrift.deploy.images.CopyEndpoint;
-import io.sandrift.deploy.images.EndpointSource;
 import io.sandrift.deploy.images.ImageFile;
 import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.StreamSink;
+import io.sandrift.deploy.images.command.ImageCopy.Comparison;
 import io.sandrift.deploy.images.export.SnapshotIdentity;
+import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.text.Hashes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Copies a volume or a snapshot out as a raw image. */
+/**
+ * Copies a volume or a snapshot out as a raw image. The image shows one moment: a live volume is
+ * read from a {@link TemporarySnapshot}, or else twice.
+ */
 final class ImageExport {
 
   private final CopyJob job;
@@ -44,72 +53,150 @@ final class ImageExport {
    * @param name null for the volume as it is
    */
   void run(@Nullable SnapshotName name) throws IOException {
-
-    Snapshot snapshot = name == null ? null : job.volume().snapshots().get(name);
-    BlockDevice device = snapshot == null ? job.openVolume() : job.openSnapshot(snapshot);
-    String source =
-        snapshot == null
-            ? guard.identity(job.identityOf(device))
-            : "snapshot " + SnapshotIdentity.of(snapshot);
-    IscsiEndpoint ours = new IscsiEndpoint(device, true);
     if (place.isDisk()) {
-      toDisk(ours, source);
+      requireConsent(job.url(place.text()).toString());
+      toDisk(open(name));
     } else if (place.isStream()) {
-      toStream(ours);
+      toStream(open(name));
+    } else if (place.isBlockDevice()) {
+      requireConsent(place.text());
+      requireUnused(place.file().toRealPath());
+      toBlockDevice(open(name));
     } else {
-      toFile(ours, source);
+      toFile(new PartialFile(place, overwrite), open(name));
     }
   }
 
-  private void toStream(IscsiEndpoint ours) throws IOException {
-    try (OutputStream out = place.write()) {
+  /**
+   * What is read.
+   *
+   * @param identity names it in a checkpoint; null if a later run would read other data
+   * @param isLive whether hosts can write to it
+   */
+  private record Origin(IscsiEndpoint disk, @Nullable String identity, boolean isLive) {
+
+    Comparison comparison(Comparison ifFixed) {
+      return isLive ? Comparison.ALWAYS : ifFixed;
+    }
+  }
+
+  private Origin open(@Nullable SnapshotName name) throws IOException {
+    if (name != null) {
+      Snapshot snapshot = job.volume().snapshots().get(name);
+      return new Origin(
+          ours(job.openSnapshot(snapshot)), "snapshot " + SnapshotIdentity.of(snapshot), false);
+    }
+    if (guard.isOfStandby()) {
+      BlockDevice device = job.openVolume();
+      return new Origin(ours(device), guard.identity(job.identityOf(device)), false);
+    }
+    Optional<Snapshot> now = TemporarySnapshot.take(job);
+    return now.isPresent()
+        ? new Origin(ours(job.openSnapshot(now.get())), null, false)
+        : new Origin(ours(job.openVolume()), null, true);
+  }
+
+  private static IscsiEndpoint ours(BlockDevice device) {
+    return new IscsiEndpoint(device, true);
+  }
+
+  private void toStream(Origin from) throws IOException {
+    IscsiEndpoint disk = from.disk();
+    try (DigestOutputStream out = new DigestOutputStream(place.write(), Hashes.sha256())) {
+      out.on(from.isLive());
       job.onFailureSay("the output so far is an incomplete copy");
-      job.copy()
-          .run(
-              new EndpointSource(ours, ours.rangesFrom(0), job.damage()),
-              new StreamSink(out),
-              ours.sizeBytes());
+      job.copy().run(ImageCopy.source(job, disk), new StreamSink(out), disk.sizeBytes());
+      job.onFailureSay("don't use the copy");
+      if (from.isLive() && !MessageDigest.isEqual(out.getMessageDigest().digest(), digest(disk))) {
+        throw new IOException(
+            "the volume was written during the export; stop its writers, or export a snapshot");
+      }
     }
+    guard.requireUnchangedIfKnown();
   }
 
-  private void toDisk(IscsiEndpoint ours, String source) throws IOException {
+  /** A stream can't be read back, so a second pass is compared with the first by its digest. */
+  private byte[] digest(IscsiEndpoint disk) throws IOException {
+    MessageDigest digest = Hashes.sha256();
+    try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
+      job.copy().verify(ImageCopy.source(job, disk), new StreamSink(out), disk.sizeBytes());
+    }
+    return digest.digest();
+  }
+
+  private void toDisk(Origin from) throws IOException {
     DeviceUrl url = job.url(place.text());
     BlockDevice theirs = job.openDisk(url);
-    ImageCopy.requireSameSectors(job, ours.blockBytes(), theirs.blockBytes(), isLiteral);
+    ImageCopy.requireSameSectors(job, from.disk().blockBytes(), theirs.blockBytes(), isLiteral);
+    String identity = from.identity();
+    String destination = url + " " + theirs.info().serial();
     Checkpoint checkpoint =
-        job.options().checkpoint(source, url + " " + theirs.info().serial(), ours.sizeBytes());
+        identity == null
+            ? null
+            : restartedIfAsked(
+                job.options().checkpoint(identity, destination, from.disk().sizeBytes()));
+    copy(from, new IscsiEndpoint(theirs, false), checkpoint, Comparison.IF_RESUMED);
+  }
+
+  private void toBlockDevice(Origin from) throws IOException {
+    try (ImageFile device = new ImageFile(place.file(), from.disk().sizeBytes())) {
+      copy(from, device, null, Comparison.ON_REQUEST);
+    }
+  }
+
+  private void toFile(PartialFile file, Origin from) throws IOException {
+    String identity = from.identity();
+    Checkpoint checkpoint =
+        identity == null ? null : resumeOrCreate(file, identity, from.disk().sizeBytes());
+    if (checkpoint == null) {
+      file.createTemporarily(job.cleanup());
+    } else {
+      file.deleteAtEnd(job.cleanup(), () -> checkpoint.done() == 0);
+    }
+    try (ImageFile image = new ImageFile(file.path(), from.disk().sizeBytes())) {
+      copy(from, image, checkpoint, Comparison.ON_REQUEST);
+    }
+    file.complete(job);
+  }
+
+  private Checkpoint resumeOrCreate(PartialFile file, String source, long sizeBytes)
+      throws IOException {
+    for (Path other : file.others()) {
+      Checkpoint earlier = job.options().checkpoint(source, file.identityOf(other), sizeBytes);
+      // The file of an interrupted copy already has its full length.
+      if (earlier.done() > 0 && Files.size(other) == sizeBytes) {
+        file.takeOver(other);
+        return restartedIfAsked(earlier);
+      }
+    }
+    file.create();
+    Checkpoint checkpoint =
+        job.options().checkpoint(source, file.identityOf(file.path()), sizeBytes);
+    // A deleted file may have had the same inode.
+    checkpoint.delete();
+    return checkpoint;
+  }
+
+  private Checkpoint restartedIfAsked(Checkpoint checkpoint) throws IOException {
     if (!job.options().resumesFrom(checkpoint)) {
-      requireConsent(url.toString());
       checkpoint.delete();
     }
-    copy(ours, new IscsiEndpoint(theirs, false), checkpoint);
+    return checkpoint;
   }
 
-  private void toFile(IscsiEndpoint ours, String source) throws IOException {
-    Path file = place.file();
-    if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
-      // A block device has the length 0, whatever it holds.
-      requireConsent(place.text());
-    }
-    long length = Files.exists(file) ? Files.size(file) : 0;
-    try (ImageFile image = new ImageFile(file, ours.sizeBytes())) {
-      Checkpoint checkpoint =
-          job.options().checkpoint(source, file + inodeSuffix(file), ours.sizeBytes());
-      // The file of an interrupted copy already has its full length.
-      if (length != ours.sizeBytes() || !job.options().resumesFrom(checkpoint)) {
-        if (length > 0) {
-          requireConsent(place.text());
-        }
-        checkpoint.delete();
-      }
-      copy(ours, image, checkpoint);
-    }
-  }
-
-  private void copy(IscsiEndpoint ours, CopyEndpoint to, Checkpoint checkpoint) throws IOException {
-    ImageCopy.requireFit(ours.sizeBytes(), to.sizeBytes(), to.blockBytes());
+  private void copy(
+      Origin from, CopyEndpoint to, @Nullable Checkpoint checkpoint, Comparison ifFixed)
+      throws IOException {
+    ImageCopy.requireFit(from.disk().sizeBytes(), to.sizeBytes(), to.blockBytes());
     ImageCopy.run(
-        job, ours, to, checkpoint, advice -> job.onFailureSay("the copy is incomplete; " + advice));
+        job,
+        from.disk(),
+        to,
+        checkpoint,
+        from.comparison(ifFixed),
+        advice -> job.onFailureSay("the copy is incomplete; " + advice));
+    job.onFailureSay("don't use the copy");
+    guard.requireUnchangedIfKnown();
   }
 
   private void requireConsent(String destination) {
@@ -120,15 +207,11 @@ final class ImageExport {
     }
   }
 
-  /**
-   * Returns the inode number, which distinguishes a file from a later one of the same name; empty
-   * if the file system has none.
-   */
-  private static String inodeSuffix(Path file) throws IOException {
-    try {
-      return " " + Files.getAttribute(file, "unix:ino");
-    } catch (UnsupportedOperationException | IllegalArgumentException e) {
-      return "";
+  private static void requireUnused(Path device) {
+    Optional<String> user = DeviceUsers.find(new LocalHost(), device.toString());
+    if (user.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT, device + " is used by " + user.get() + "; end that, and repeat");
     }
   }
 }

@@ -9,6 +9,7 @@ import io.sandrift.deploy.images.EndpointSink;
 import io.sandrift.deploy.images.ImageFile;
 import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.StreamSource;
+import io.sandrift.deploy.images.command.ImageCopy.Comparison;
 import io.sandrift.deploy.images.format.FirstBytes;
 import io.sandrift.deploy.images.format.SectorSize;
 import io.sandrift.deploy.images.format.VirtualDisk;
@@ -30,9 +31,10 @@ final class ImageImport {
   /**
    * @param isLiteral whether to take the bytes as they are, whatever they look like
    */
-  ImageImport(CopyJob job, ImportMark mark, boolean overwrite, boolean isLiteral) {
+  ImageImport(CopyJob job, boolean overwrite, boolean isLiteral) {
+    job.volume().state().ifPresent(job::requireReplaceable);
     this.job = job;
-    this.mark = mark;
+    this.mark = ImportMark.find(job);
     this.overwrite = overwrite;
     this.isLiteral = isLiteral;
   }
@@ -42,20 +44,37 @@ final class ImageImport {
     BlockDevice ours = job.openVolume();
     BlockDevice theirs = job.openDisk(url);
     ImageCopy.requireSameSectors(job, theirs.blockBytes(), ours.blockBytes(), isLiteral);
-    copy(new IscsiEndpoint(theirs, false), url + " " + theirs.info().serial(), ours);
+    copy(
+        new IscsiEndpoint(theirs, false),
+        url + " " + theirs.info().serial(),
+        ours,
+        Comparison.ALWAYS);
+    mark.end();
   }
 
   void from(ImportSource source) throws IOException {
     BlockDevice ours = job.openVolume();
     requireSameSectors(SectorSize.ofRawImage(FirstBytes.peek(source.content())), ours);
-    if (!source.isPlainFile()) {
+    if (source.isPlainFile()) {
+      fromFile(source, ours);
+    } else {
       fromStream(source, new IscsiEndpoint(ours, true));
-      return;
     }
+    mark.onFailureAdvise("repeat with --overwrite");
+    source.requireUnchanged();
+    mark.end();
+  }
+
+  private void fromFile(ImportSource source, BlockDevice ours) throws IOException {
     Path file = source.place().file();
     try (ImageFile image = new ImageFile(file)) {
-      boolean isVhd = !isLiteral && VirtualDisk.isFixedVhd(file);
-      copy(isVhd ? image.withoutLast(VirtualDisk.VHD_FOOTER_BYTES) : image, nameOf(source), ours);
+      boolean isVhd = source.mayBe(VirtualDisk.VHD) && VirtualDisk.isFixedVhd(file);
+      copy(
+          isVhd ? image.withoutLast(VirtualDisk.VHD_FOOTER_BYTES) : image,
+          nameOf(source),
+          ours,
+          // Writes to a block device don't change its modification time.
+          source.place().isBlockDevice() ? Comparison.ALWAYS : Comparison.IF_RESUMED);
     }
   }
 
@@ -65,8 +84,13 @@ final class ImageImport {
     requireSameSectors(SectorSize.ofGuestDisk(FirstBytes.of(raw)), ours);
     try (ImageFile image = new ImageFile(raw)) {
       // A pipe has no identity, so the checkpoint uses the temporary file's name.
-      copy(image, source.isPipe() ? raw.toString() : nameOf(source) + " converted", ours);
+      copy(
+          image,
+          source.isPipe() ? raw.toString() : nameOf(source) + " converted",
+          ours,
+          Comparison.IF_RESUMED);
     }
+    mark.end();
   }
 
   /** Before long preparations, refuses a volume that is missing or must not be replaced. */
@@ -77,12 +101,10 @@ final class ImageImport {
   }
 
   void requireFitsVolume(long sizeBytes) {
-    if (job.volume().givenUrl().isEmpty()) {
-      job.volume()
-          .state()
-          .ifPresent(
-              volume -> ImageCopy.requireFit(sizeBytes, volume.sizeBytes(), volume.blockBytes()));
-    }
+    job.volume()
+        .state()
+        .ifPresent(
+            volume -> ImageCopy.requireFit(sizeBytes, volume.sizeBytes(), volume.blockBytes()));
   }
 
   private void requireSameSectors(OptionalInt sectorBytes, BlockDevice ours) {
@@ -102,7 +124,7 @@ final class ImageImport {
   private void fromStream(ImportSource source, IscsiEndpoint ours) throws IOException {
     requireConsent();
     long sizeBytes = source.isPipe() ? Copy.UNKNOWN : check(source, ours);
-    StreamSource image = new StreamSource(source.content(), ours, !isLiteral);
+    StreamSource image = new StreamSource(source.content(), ours, source.mayBe(VirtualDisk.VHD));
     job.copy()
         .run(
             image,
@@ -116,16 +138,16 @@ final class ImageImport {
     }
     if (job.options().isVerify()) {
       try (BufferedInputStream again = source.again()) {
-        job.copy().verify(new StreamSource(again, ours, !isLiteral), ours, sizeBytes);
+        job.copy()
+            .verify(new StreamSource(again, ours, source.mayBe(VirtualDisk.VHD)), ours, sizeBytes);
       }
     }
-    mark.end();
   }
 
   /** Unpacks a file once without writing, to learn that it is whole and fits. Returns its size. */
   private long check(ImportSource source, IscsiEndpoint ours) throws IOException {
     try (BufferedInputStream again = source.again()) {
-      StreamSource image = new StreamSource(again, ours, !isLiteral);
+      StreamSource image = new StreamSource(again, ours, source.mayBe(VirtualDisk.VHD));
       job.copy().check(image, Copy.UNKNOWN);
       return image.bytesRead();
     }
@@ -134,7 +156,8 @@ final class ImageImport {
   /**
    * @param name identifies the source in the checkpoint and in the import mark
    */
-  private void copy(CopyEndpoint source, String name, BlockDevice device) throws IOException {
+  private void copy(CopyEndpoint source, String name, BlockDevice device, Comparison comparison)
+      throws IOException {
     IscsiEndpoint ours = new IscsiEndpoint(device, true);
     Checkpoint checkpoint =
         job.options().checkpoint(name, job.identityOf(device), source.sizeBytes());
@@ -144,8 +167,7 @@ final class ImageImport {
     }
     ImageCopy.requireFit(source.sizeBytes(), ours.sizeBytes(), ours.blockBytes());
     mark.begin(name, "repeat with --overwrite");
-    ImageCopy.run(job, source, ours, checkpoint, mark::onFailureAdvise);
-    mark.end();
+    ImageCopy.run(job, source, ours, checkpoint, comparison, mark::onFailureAdvise);
   }
 
   private void requireConsent() {

@@ -2,8 +2,6 @@ package io.sandrift.deploy.images.command;
 
 import io.sandrift.deploy.images.Chunk;
 import io.sandrift.deploy.images.Sink;
-import io.sandrift.volume.cli.CommandFailure;
-import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeImports;
 import java.io.IOException;
 import java.util.Optional;
@@ -18,28 +16,18 @@ final class ImportMark {
   private final CopyJob job;
   private final VolumeImports imports;
 
-  /** False if no admin API is asked. */
-  private final boolean isKept;
-
   /** What an earlier import that didn't end was reading; null if there was none. */
   private final @Nullable String earlierSource;
 
   /** The server's id of this run's mark. */
   private @Nullable String id;
 
-  private boolean hasBegun;
   private boolean isDamaged;
 
-  private ImportMark(CopyJob job, boolean isKept, @Nullable String earlierSource) {
+  private ImportMark(CopyJob job, @Nullable String earlierSource) {
     this.job = job;
     this.imports = job.volume().imports();
-    this.isKept = isKept;
     this.earlierSource = earlierSource;
-  }
-
-  /** For a run that was told where the volume is, and asks no server. */
-  static ImportMark none(CopyJob job) {
-    return new ImportMark(job, false, null);
   }
 
   /**
@@ -54,7 +42,7 @@ final class ImportMark {
               .formatted(job.volume().name()));
       job.volume().imports().admit(job.initiatorName());
     }
-    return new ImportMark(job, true, earlier.orElse(null));
+    return new ImportMark(job, earlier.orElse(null));
   }
 
   /** Has {@link #begin} mark the volume as damaged. */
@@ -71,7 +59,7 @@ final class ImportMark {
    * source left it.
    */
   boolean mayResume(String source) {
-    return !isKept || VolumeImports.shortened(source).equals(earlierSource) || !imports.areMarked();
+    return VolumeImports.shortened(source).equals(earlierSource);
   }
 
   /**
@@ -80,28 +68,9 @@ final class ImportMark {
    * @param advice what the user should do if the import fails from now on
    */
   void begin(String source, String advice) {
-    if (hasBegun) {
-      return;
-    }
-    if (isKept) {
-      setMark(source);
-    }
-    hasBegun = true;
-    onFailureAdvise(advice);
-  }
-
-  private void setMark(String source) {
-    try {
-      id = imports.begin(source, job.initiatorName(), isDamaged).orElse(null);
-      if (id == null) {
-        job.tell("Warning: this server is too old to keep hosts out during the import.");
-      }
-    } catch (CommandFailure e) {
-      if (e.exitCode() != ExitCode.DENIED) {
-        throw e;
-      }
-      // The access list, not the role, decides who may write a volume.
-      job.tell("Warning: only an operator's import keeps hosts out, and can be resumed.");
+    if (id == null) {
+      id = imports.begin(source, job.initiatorName(), isDamaged);
+      onFailureAdvise(advice);
     }
   }
 
@@ -125,8 +94,8 @@ final class ImportMark {
 
   void onFailureAdvise(String advice) {
     job.onFailureSay(
-        "volume '%s' is restored in part%s; %s"
-            .formatted(job.volume().name(), id == null ? "" : ", and closed to hosts", advice));
+        "volume '%s' is restored in part, and closed to hosts; %s"
+            .formatted(job.volume().name(), advice));
   }
 
   /** To be called when all is written and durable. */

@@ -10,7 +10,6 @@ import io.sandrift.deploy.images.export.SnapshotIdentity;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
-import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -19,10 +18,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,49 +61,21 @@ final class SnapshotExport {
   }
 
   private void toFile(Snapshot snapshot, @Nullable Snapshot base) throws IOException {
-    Path file = destination();
-    Path partial =
-        file.resolveSibling(
-            "%s.%08x.partial".formatted(file.getFileName(), ThreadLocalRandom.current().nextInt()));
+    PartialFile file = new PartialFile(place, overwrite);
     job.onFailureSay("no export was written");
-    job.cleanup()
-        .setUp(
-            () -> Files.createFile(partial),
-            () -> Files.deleteIfExists(partial),
-            "delete " + partial);
-    if (Files.exists(file)) {
-      Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(file));
-    }
+    file.createTemporarily(job.cleanup());
     IscsiEndpoint disk = new IscsiEndpoint(job.openSnapshot(snapshot), true);
-    try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+    try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
       write(disk, snapshot, base, Channels.newOutputStream(channel));
       channel.force(true);
     }
     if (job.options().isVerify()) {
-      try (InputStream in = new BufferedInputStream(Files.newInputStream(partial))) {
+      try (InputStream in = new BufferedInputStream(Files.newInputStream(file.path()))) {
         ExportReader written = new ExportReader(in, job.damage());
         job.copy().verify(written, disk, written.header().coveredBytes());
       }
     }
-    Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-    job.onFailureSay("the export is written");
-    DurableFiles.syncName(file);
-  }
-
-  private Path destination() throws IOException {
-    Path file = place.file();
-    if (!Files.exists(file)) {
-      return file;
-    }
-    if (!Files.isRegularFile(file)) {
-      throw new CommandFailure(
-          ExitCode.FAILURE, place.text() + " is a directory or a device; name a file");
-    }
-    if (Files.size(file) > 0 && !overwrite) {
-      throw new CommandFailure(
-          ExitCode.CONFLICT, place.text() + " has data; add --overwrite to replace them");
-    }
-    return file.toRealPath();
+    file.complete(job);
   }
 
   private void write(

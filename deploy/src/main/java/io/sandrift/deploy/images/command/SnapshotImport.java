@@ -1,6 +1,5 @@
 package io.sandrift.deploy.images.command;
 
-import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.deploy.images.EndpointSink;
 import io.sandrift.deploy.images.IscsiEndpoint;
@@ -139,11 +138,7 @@ final class SnapshotImport {
           "has blocks of %d bytes, and the export of %d; import to a new volume"
               .formatted(state.blockBytes(), header.blockBytes()));
     }
-    if (state.sessions() > 0) {
-      throw refusal(
-          ExitCode.CONFLICT,
-          "is in use; log its initiators out, which 'sandrift session list' shows");
-    }
+    job.requireReplaceable(state);
     if (base != null) {
       snapshotsOf(base);
     } else if (!overwrite && state.hasData()) {
@@ -186,13 +181,7 @@ final class SnapshotImport {
       volume.grow(header.sizeBytes());
       job.tell("Grew volume '" + volume.name() + "' to " + new ByteSize(header.sizeBytes()) + ".");
     }
-    BlockDevice device = job.openVolume(header.sizeBytes());
-    if (volume.state().filter(now -> now.serial().equals(device.info().serial())).isEmpty()) {
-      throw refusal(
-          ExitCode.USAGE,
-          "is not the disk at its URL; do --admin and --volume-url name the same cluster?");
-    }
-    return new IscsiEndpoint(device, true);
+    return new IscsiEndpoint(job.openVolume(header.sizeBytes()), true);
   }
 
   private void replaceSnapshot(SnapshotName name) {

@@ -32,6 +32,7 @@ final class VirtualDiskImport {
     images.requireFitsVolume(image.sizeBytes());
     job.tell("Converting the " + format + " image with qemu-img, in " + directory + ".");
     image.convertTo(raw);
+    source.requireUnchanged();
     images.fromConverted(source, raw);
   }
 

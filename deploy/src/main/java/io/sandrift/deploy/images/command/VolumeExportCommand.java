@@ -23,10 +23,12 @@ import picocli.CommandLine.Spec;
     description = {
       "Copy a volume or its snapshot to a file, to standard output, or onto a disk of any iSCSI target.",
       "With --snapshot it writes an export: thin, with checksums, and with --since only what has"
-          + " changed. The file appears when it is complete.",
-      "Without, it writes a raw image, and nobody should write to the volume meanwhile. A file has"
-          + " holes where the volume has zeros. An interrupted raw copy resumes"
-          + " when the same command is given again, unless it was to standard output.",
+          + " changed.",
+      "Without, it writes a raw image of the volume as it is now. An admin's export reads a"
+          + " temporary snapshot; any other reads the volume twice, and fails if it has changed.",
+      "A file appears when it is complete, and only its owner can read it. A raw file has holes"
+          + " where the volume has zeros. An interrupted raw copy of a snapshot, to a file or an"
+          + " iSCSI disk, resumes when the same command is given again.",
       "With a token of the role admin, the volume's access list doesn't matter."
     },
     exitCodeList = {
@@ -120,8 +122,6 @@ public final class VolumeExportCommand implements Runnable {
             new SnapshotExport(job, place, overwrite, guard).run(newer, older);
           } else {
             new ImageExport(job, place, overwrite, format == CopyFormat.raw, guard).run(newer);
-            job.onFailureSay("don't use the copy");
-            guard.requireUnchangedIfKnown();
           }
         });
   }

@@ -29,19 +29,20 @@ import picocli.CommandLine.Spec;
     description = {
       "Copy an export, a disk image, or a disk of any iSCSI target onto a volume.",
       "The volume's content is replaced, and hosts can't log in until the import ends or is given"
-          + " up. Zeros take no space.",
-      "The first bytes tell the format. gzip, zstd, xz, bzip2 and lz4 are unpacked by their"
+          + " up. A volume that is in use, attached or protected is refused. Zeros take no space.",
+      "The first bytes and the file's ending tell the format. gzip, zstd, xz, bzip2 and lz4 are unpacked by their"
           + " programs; qcow2, VMDK, VHDX, VDI and VHD are converted by qemu-img.",
       "An export in a file is checked before anything is written. It creates or grows the volume as"
           + " needed, and leaves a snapshot, which the next incremental export is applied to.",
       "An interrupted raw copy resumes when the same command is given again,"
-          + " unless it was from a pipe or a compressed file.",
+          + " unless it was from a pipe or a compressed file. A resumed copy, and a copy of a disk,"
+          + " are compared with their source at the end.",
       "With a token of the role admin, the volume's access list doesn't matter."
     },
     exitCodeList = {
       ClientExit.FAILURE_LINE,
       ExitCode.NOT_FOUND_LINE,
-      "4:the volume has data, and --overwrite wasn't given; or it is in use, not at the"
+      "4:the volume has data, and --overwrite wasn't given; or it is in use, protected, not at the"
           + " export's base, or has sectors of another size",
       ClientExit.UNREACHABLE_LINE
     },
@@ -71,8 +72,8 @@ public final class VolumeImportCommand implements Runnable {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "One of ${COMPLETION-CANDIDATES} (default: what its first bytes say). raw takes the bytes as they are, whatever they look like.")
-  private @Nullable CopyFormat format;
+          "One of ${COMPLETION-CANDIDATES} (default: what its first bytes and its name agree on). raw takes the bytes as they are, and detect goes by the first bytes alone.")
+  private @Nullable ImportFormat format;
 
   @Option(
       names = "--check",
@@ -137,11 +138,11 @@ public final class VolumeImportCommand implements Runnable {
   }
 
   private boolean mustBeExport() {
-    return check || format == CopyFormat.backup;
+    return check || format == ImportFormat.backup;
   }
 
   private boolean isLiteral() {
-    return format == CopyFormat.raw;
+    return format == ImportFormat.raw;
   }
 
   private void importFrom(CopyLocation place, CopyJob job) throws IOException {
@@ -152,7 +153,7 @@ public final class VolumeImportCommand implements Runnable {
       images(job).fromDisk(place.text());
       return;
     }
-    try (ImportSource source = ImportSource.open(place, isLiteral())) {
+    try (ImportSource source = ImportSource.open(place, format)) {
       if (isLiteral()) {
         images(job).from(source);
       } else {
@@ -166,7 +167,6 @@ public final class VolumeImportCommand implements Runnable {
     Optional<String> unsupported =
         UnsupportedFormats.describe(first)
             .or(() -> Compression.of(first).map(inner -> "compressed twice; unpack it first"));
-    Optional<VirtualDisk> virtualDisk = VirtualDisk.of(first);
     if (unsupported.isPresent()) {
       throw new IOException(
           "%s is %s (--format raw takes any bytes as they are)"
@@ -174,8 +174,19 @@ public final class VolumeImportCommand implements Runnable {
     } else if (check) {
       new SnapshotImport(job, source, overwrite).check();
     } else if (mustBeExport() || ExportReader.recognizes(source.content())) {
+      if (!source.isPipe()) {
+        source.requireCertainCompression();
+      }
       new SnapshotImport(job, source, overwrite).run();
-    } else if (virtualDisk.isPresent()) {
+    } else {
+      importImage(source, VirtualDisk.of(first), job);
+    }
+  }
+
+  private void importImage(ImportSource source, Optional<VirtualDisk> virtualDisk, CopyJob job)
+      throws IOException {
+    source.requireCertainFormat(virtualDisk);
+    if (virtualDisk.isPresent()) {
       new VirtualDiskImport(job, images(job), workDirectory()).run(source, virtualDisk.get());
     } else {
       images(job).from(source);
@@ -183,8 +194,7 @@ public final class VolumeImportCommand implements Runnable {
   }
 
   private ImageImport images(CopyJob job) {
-    ImportMark mark = volume.givenUrl().isPresent() ? ImportMark.none(job) : ImportMark.find(job);
-    return new ImageImport(job, mark, overwrite, isLiteral());
+    return new ImageImport(job, overwrite, isLiteral());
   }
 
   /** Not /tmp, which is often in memory. */

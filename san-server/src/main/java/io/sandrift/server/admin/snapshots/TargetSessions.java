@@ -35,6 +35,17 @@ public final class TargetSessions {
   }
 
   /**
+   * Returns the initiator's name for each of the volume's sessions.
+   *
+   * @throws Problem 409 unless all servers answer
+   */
+  public List<String> clientsOf(Volume volume) {
+    ClusterSessions survey = survey(volume.targetName());
+    requireAllAnswers(survey, "volume '" + volume.name() + "'", "remove the servers that are lost");
+    return clients(survey, volume.targetName());
+  }
+
+  /**
    * @throws Problem 409 unless all servers say that nobody has it mounted
    */
   void requireNone(Volume volume) {
@@ -66,6 +77,10 @@ public final class TargetSessions {
                   Words.listed(Set.copyOf(clients)),
                   override));
     }
+    requireAllAnswers(survey, what, override);
+  }
+
+  private static void requireAllAnswers(ClusterSessions survey, String what, String override) {
     if (!survey.silent().isEmpty()) {
       throw new Problem(
           409,

@@ -21,8 +21,10 @@ import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.text.Words;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -36,11 +38,23 @@ public final class ImportResource implements AdminResource {
   private static final String PATH = "/v1/volumes/{name}/import";
   private static final int MAX_SOURCE_LENGTH = 1024;
 
+  /** Knows who is logged in to volumes. */
+  @FunctionalInterface
+  public interface VolumeSessions {
+    /**
+     * Returns the initiator's name for each session.
+     *
+     * @throws Problem 409 unless all servers answer
+     */
+    List<String> clientsOf(Volume volume);
+  }
+
   private final VolumeCatalog catalog;
   private final Function<VolumeId, Optional<Volume>> known;
   private final Lineages lineages;
   private final ImportMarks marks;
   private final AccessLists lists;
+  private final VolumeSessions sessions;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
@@ -53,6 +67,7 @@ public final class ImportResource implements AdminResource {
       Lineages lineages,
       ImportMarks marks,
       AccessLists lists,
+      VolumeSessions sessions,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
@@ -60,6 +75,7 @@ public final class ImportResource implements AdminResource {
     this.lineages = lineages;
     this.marks = marks;
     this.lists = lists;
+    this.sessions = sessions;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -111,8 +127,12 @@ public final class ImportResource implements AdminResource {
     Volume volume = volume(exchange);
     RequestBody body = exchange.body("source", "initiator", "damaged");
     String source = body.text("source");
-    requireOverwritable(volume, marks.read(volume.id()));
-    requireNoExclusiveHost(volume);
+    String initiator = initiator(body);
+    Optional<ImportMark> before = marks.read(volume.id());
+    requireOverwritable(volume, before);
+    volume.requireUnprotected("overwritten");
+    // A refusal must not close the volume, even briefly: a host may be reconnecting.
+    requireNoHosts(volume, initiator);
     if (source.length() > MAX_SOURCE_LENGTH) {
       throw new Problem(422, "source has more than " + MAX_SOURCE_LENGTH + " characters");
     }
@@ -122,7 +142,7 @@ public final class ImportResource implements AdminResource {
             volume.name(),
             source,
             clock.instant().truncatedTo(ChronoUnit.SECONDS),
-            initiator(body),
+            initiator,
             lineages.read(volume.lineage()).number());
     marks.update(
         volume.id(),
@@ -130,21 +150,44 @@ public final class ImportResource implements AdminResource {
           requireOverwritable(volume, earlier);
           return Optional.of(earlier.map(mark::after).orElse(mark));
         });
+    try {
+      // The mark keeps out later logins, but a host may have come since the first check.
+      requireNoHosts(volume, initiator);
+    } catch (RuntimeException e) {
+      marks.update(
+          volume.id(),
+          now -> now.filter(its -> its.id().equals(mark.id())).isPresent() ? before : now);
+      throw e;
+    }
     if (body.bool("damaged", false)) {
       lineages.setDamaged(volume, true);
     }
     exchange.answer(view(mark));
   }
 
-  private void requireNoExclusiveHost(Volume volume) {
+  /** An attached host counts even without a session, since it may return with its cache. */
+  private void requireNoHosts(Volume volume, String importer) {
     lists.catchUp();
-    Optional<Attachment> attached = lists.of(volume.id()).attachments().exclusive();
+    Optional<Attachment> attached = lists.of(volume.id()).attachments().all().stream().findFirst();
     if (attached.isPresent()) {
       throw new Problem(
           409,
           "volume-in-use",
-          "only host '%2$s' may write to volume '%1$s'; 'sandrift attachment delete %1$s %2$s' comes first"
+          "volume '%1$s' is attached to host '%2$s'; detach it there first, or for a dead host run 'sandrift attachment delete %1$s %2$s'"
               .formatted(volume.name(), attached.get().host()));
+    }
+    List<String> hosts =
+        new ArrayList<>(sessions.clientsOf(volume).stream().map(IscsiName::normalised).toList());
+    // The importing command has logged in already, with a pass or else under the name it gives.
+    if (!hosts.removeIf(client -> lists.isPass(volume.id(), client))) {
+      hosts.remove(importer);
+    }
+    if (!hosts.isEmpty()) {
+      throw new Problem(
+          409,
+          "volume-in-use",
+          "volume '%s' is in use by %s; unmount it and log out there first"
+              .formatted(volume.name(), Words.listed(Set.copyOf(hosts))));
     }
   }
 

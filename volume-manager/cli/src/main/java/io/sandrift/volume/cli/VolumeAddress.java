@@ -3,6 +3,7 @@ package io.sandrift.volume.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.users.CallerView;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
 import java.util.Objects;
@@ -92,7 +93,13 @@ public final class VolumeAddress {
    * @param hasData whether it takes space, or is a clone, whose space counts elsewhere
    */
   public record State(
-      String serial, long sizeBytes, int blockBytes, int sessions, long branch, boolean hasData) {}
+      String serial,
+      long sizeBytes,
+      int blockBytes,
+      int sessions,
+      long branch,
+      boolean hasData,
+      boolean isProtected) {}
 
   /** Empty if there is no volume of that name. */
   public Optional<State> state() {
@@ -111,7 +118,8 @@ public final class VolumeAddress {
         volume.properties().blockBytes(),
         volume.sessions(),
         Objects.requireNonNullElse(volume.family().branch(), 0L),
-        volume.allocatedBytes() > 0 || volume.family().countedAt() != null);
+        volume.allocatedBytes() > 0 || volume.family().countedAt() != null,
+        volume.isProtected());
   }
 
   /** The iSCSI name of its target, or of the target that it would get. */
@@ -119,14 +127,19 @@ public final class VolumeAddress {
     return state().isEmpty() ? name().targetName() : askVolume().target();
   }
 
-  /** False if the user gave the volume's URL; no server is asked then. */
+  /** See {@link State}. */
   public boolean hasData() {
-    return url == null && askState().hasData();
+    return askState().hasData();
   }
 
-  /** 0 if the user gave the volume's URL; no server is asked then. */
+  /** See {@link State}. */
   public long branch() {
-    return url == null ? askState().branch() : 0;
+    return askState().branch();
+  }
+
+  /** Whether the user has the role admin, which deleting a snapshot takes. */
+  public boolean isAdmin() {
+    return server().get("/v1/whoami", CallerView.class).value().role().equals("admin");
   }
 
   /** The URL that the user gave, if any. */

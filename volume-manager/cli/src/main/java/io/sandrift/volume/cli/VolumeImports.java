@@ -33,11 +33,6 @@ public final class VolumeImports {
     return source.substring(Math.max(0, source.length() - MAX_SOURCE_LENGTH));
   }
 
-  /** Whether the volume exists, and the server is new enough to mark it. */
-  public boolean areMarked() {
-    return mark().isPresent();
-  }
-
   /** The source of the import that hasn't ended, if there is one. */
   public Optional<String> incomplete() {
     return mark()
@@ -59,9 +54,9 @@ public final class VolumeImports {
    * Marks the volume, and closes it to all but this initiator and administrators' copies.
    *
    * @param isDamaged whether the source may have lost data, so that the volume is marked as damaged
-   * @return the mark's id; empty if the server is too old
+   * @return the mark's id
    */
-  public Optional<String> begin(String source, String initiator, boolean isDamaged) {
+  public String begin(String source, String initiator, boolean isDamaged) {
     ObjectNode request =
         JsonNodeFactory.instance
             .objectNode()
@@ -70,8 +65,7 @@ public final class VolumeImports {
     if (isDamaged) {
       request.put("damaged", true);
     }
-    return AdminClient.ifFound(() -> server.get().put(path, request, ImportView.class).value())
-        .map(ImportView::id);
+    return Objects.requireNonNull(server.get().put(path, request, ImportView.class).value().id());
   }
 
   /** Lets another initiator log in under the existing mark. */
