@@ -92,6 +92,7 @@ class HostAttachIT {
     for (TestHost host : List.of(two, one)) {
       REAL.run(Duration.ofSeconds(30), List.of("umount", host.point.toString()));
       REAL.run(Duration.ofSeconds(30), List.of("chattr", "-i", host.point.toString()));
+      host.mapper.close();
       host.disks.close();
     }
   }
@@ -425,6 +426,38 @@ class HostAttachIT {
   }
 
   @Test
+  void aMountedSnapshotHasTheFilesThatAreOnlyInItsJournal() throws IOException {
+    String server = "--admin=" + cluster.server(1).admin();
+    String snapshot = snapshotWithAFileInItsJournal();
+
+    one.alone(0, "attach", snapshot, "--mount=" + two.point, server);
+
+    assertThat(two.point.resolve("file")).hasContent("synced");
+    assertThat(Files.isWritable(two.point)).isFalse();
+    one.alone(0, "detach", snapshot, server);
+    assertThat(two.point).isEmptyDirectory();
+    assertThat(one.mapper.isEmpty()).isTrue();
+  }
+
+  @Test
+  void aSnapshotIsNotMountedIfItsJournalCannotBeReplayed() throws IOException {
+    String server = "--admin=" + cluster.server(1).admin();
+    String snapshot = snapshotWithAFileInItsJournal();
+    one.mapper.isInstalled = false;
+
+    assertThat(one.alone(1, "attach", snapshot, "--mount=" + two.point, server))
+        .contains("attach a clone");
+  }
+
+  private String snapshotWithAFileInItsJournal() throws IOException {
+    one.mount(0, "--format", "ext4");
+    Path file = Files.writeString(one.point.resolve("file"), "synced");
+    REAL.run("sync", file.toString(), one.point.toString());
+    admin("snapshot create " + volume + ":monday");
+    return volume + ":monday";
+  }
+
+  @Test
   void aHostWithATokenGetsOnlyPublishedSnapshots() {
     one.alone(0, "attach", token(""));
     admin("snapshot create " + volume + ":monday");
@@ -506,6 +539,7 @@ class HostAttachIT {
     final Path fstab = Files.writeString(root.resolve("etc/fstab"), FSTAB);
     final Path point = root.resolve("my data");
     final LoopDisks disks = new LoopDisks(root);
+    final CopyingMapper mapper = new CopyingMapper(root);
     List<String> lastSystemctl = List.of();
     boolean failsFormatting;
 
@@ -572,6 +606,9 @@ class HostAttachIT {
             limit,
             List.of("sh", "-c", "echo half | dd conv=notrunc,fsync of=" + device() + "; exit 1"));
       }
+      if (command.contains("dmsetup")) {
+        return mapper.run(command);
+      }
       if (command.get(0).equals("systemctl")) {
         lastSystemctl = command;
       }
@@ -587,7 +624,7 @@ class HostAttachIT {
 
     @Override
     public Optional<String> read(String path) {
-      return REAL.read(path);
+      return mapper.read(path).or(() -> REAL.read(path));
     }
 
     @Override

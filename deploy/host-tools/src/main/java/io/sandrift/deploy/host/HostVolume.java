@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Manages one volume's iSCSI sessions and mount on this host. Every step is idempotent. */
 final class HostVolume {
@@ -40,6 +41,7 @@ final class HostVolume {
   private final HostDisks disks;
   private final Mounts mounts;
   private final FileSystems fileSystems;
+  private final SnapshotOverlay overlay;
 
   /**
    * The iface name. It differs from the CSI driver's names, or that driver would treat the sessions
@@ -58,6 +60,7 @@ final class HostVolume {
     this.mounts = new Mounts(host);
     this.fileSystems = new FileSystems(host, state + "/formatting", ADVICE);
     this.key = "sandrift-host-" + ShortHash.of(name);
+    this.overlay = new SnapshotOverlay(host, key, state);
   }
 
   /**
@@ -178,7 +181,9 @@ final class HostVolume {
    */
   String mount(HostDisks.Disk disk, Attachment attachment, String point, String format) {
     if (mountOf(disk, point).isEmpty()) {
-      requireUnused(disk);
+      // An interrupted run may have left one.
+      overlay.remove();
+      requireUnused(disk.path());
       // A person may have used the device since a mkfs was interrupted, so none is ever resumed.
       fileSystems.forget(key);
       Login login = attachment.granted();
@@ -189,16 +194,16 @@ final class HostVolume {
         throw HostFailure.permanent(
             "volume '" + name + "' is blank; add --format ext4 or --format xfs");
       }
-      // A snapshot of a mounted volume has a journal, which can't be replayed on a read-only disk.
-      List<String> flags =
-          isSnapshot()
-              ? List.of("norecovery", "_netdev")
-              : login.readOnly() ? List.of() : List.of("discard");
       host.run("mkdir", "-p", "--", point);
       protect(point, true);
       try {
-        fileSystems.mount(
-            disk, login, attachment.secret(), new FileSystems.Wish(format, flags, false), point);
+        if (isSnapshot()) {
+          mountSnapshot(disk, attachment, point);
+        } else {
+          List<String> flags = login.readOnly() ? List.of() : List.of("discard");
+          fileSystems.mount(
+              disk, login, attachment.secret(), new FileSystems.Wish(format, flags, false), point);
+        }
       } catch (HostFailure failure) {
         protect(point, false);
         // The volume was blank when this command began to format it.
@@ -210,6 +215,29 @@ final class HostVolume {
         .orElseThrow(
             () -> HostFailure.temporary(point + " was unmounted at once; see 'journalctl -e'"))
         .type();
+  }
+
+  private void mountSnapshot(HostDisks.Disk disk, Attachment attachment, String point) {
+    FileSystems.Wish wish = new FileSystems.Wish("", List.of("_netdev"), true);
+    Consumer<HostDisks.Disk> mount =
+        device -> fileSystems.mount(device, attachment.granted(), attachment.secret(), wish, point);
+    try {
+      mount.accept(disk);
+      return;
+    } catch (HostFailure refused) {
+      // The kernel refuses a read-only disk whose journal has changes.
+      if (!refused.isTemporary()) {
+        throw refused;
+      }
+    }
+    String advice =
+        "install dmsetup, or attach a clone from 'sandrift volume create NAME --from " + name + "'";
+    try {
+      mount.accept(overlay.create(disk, advice));
+    } catch (HostFailure failure) {
+      overlay.remove();
+      throw failure;
+    }
   }
 
   /** Keeps programs from writing into the bare directory, where its file system can do that. */
@@ -252,12 +280,20 @@ final class HostVolume {
   }
 
   void logOut() {
-    disks.find(key).filter(disk -> !disk.device().isEmpty()).ifPresent(this::requireUnused);
+    overlay.device().ifPresent(device -> requireUnused("/dev/" + device));
+    overlay.remove();
+    disks
+        .find(key)
+        .filter(disk -> !disk.device().isEmpty())
+        .ifPresent(disk -> requireUnused(disk.path()));
     disks.disconnect(key);
   }
 
   /** Whether the mount shows this disk, or one that was cut off by an earlier run. */
   private boolean isOursOrDead(Mounts.Mount mount, Optional<HostDisks.Disk> disk) {
+    if (overlay.isShownBy(mount)) {
+      return true;
+    }
     if (disk.isPresent()) {
       return mounts.shows(mount, disk.get());
     }
@@ -268,8 +304,8 @@ final class HostVolume {
         && (host.list(device).isEmpty() || isMapWithoutPaths);
   }
 
-  private void requireUnused(HostDisks.Disk disk) {
-    Optional<String> user = DeviceUsers.find(host, disk.path());
+  private void requireUnused(String device) {
+    Optional<String> user = DeviceUsers.find(host, device);
     if (user.isPresent()) {
       throw conflict("volume '" + name + "' is used by " + user.get() + "; end that, and repeat");
     }
@@ -278,7 +314,7 @@ final class HostVolume {
   private Optional<Mounts.Mount> mountOf(HostDisks.Disk disk, String point) {
     return point.isEmpty()
         ? Optional.empty()
-        : mounts.at(point).filter(mount -> mounts.shows(mount, disk));
+        : mounts.at(point).filter(mount -> mounts.shows(mount, disk) || overlay.isShownBy(mount));
   }
 
   private static CommandFailure conflict(String message) {
