@@ -10,8 +10,14 @@ my $scfg = config();
 my $MIB = 1 << 20;
 local $SIG{__WARN__} = sub ($text) { note $text };
 
-sub allocate ($vmid, %settings) {
+# As a task does that then fills the disk.
+sub allocate_copy ($vmid, %settings) {
     return on('a')->alloc_image('san', { %$scfg, %settings }, $vmid, 'raw', undef, 1024);
+}
+
+sub allocate (@arguments) {
+    local node('a')->{is_daemon} = 1;
+    return allocate_copy(@arguments);
 }
 
 sub activate ($node, $disk, @snapname) {
@@ -176,7 +182,7 @@ sub size_after_failed_writes ($disk) {
 }
 
 subtest 'a copy with failed writes fails before Proxmox can delete the source' => sub {
-    my $disk = allocate(231);
+    my $disk = allocate_copy(231);
     activate('a', $disk);
     refused sub { my $size = size_after_failed_writes($disk); $size / 1024 }, qr/copy\ is\ incomplete/x,
         'it has no size';
@@ -186,7 +192,7 @@ subtest 'a copy with failed writes fails before Proxmox can delete the source' =
 };
 
 subtest 'a task that ignores the size of such a copy is ended' => sub {
-    my $disk = allocate(232);
+    my $disk = allocate_copy(232);
     activate('a', $disk);
     my $other_program = opened('a', $disk);
     size_after_failed_writes($disk);
@@ -195,8 +201,35 @@ subtest 'a task that ignores the size of such a copy is ended' => sub {
     deactivate('a', $disk);
 };
 
+subtest "a task that has copied a container's disk is ended if writes have failed" => sub {
+    my $disk = allocate_copy(261);
+    my $device = activate('a', $disk)->{device};
+    node('a')->log_in_kernel("critical space allocation error, dev $device, sector 8 op 0x1:(WRITE) flags 0x0");
+    refused sub { deactivate('a', $disk) }, qr/copy\ is\ incomplete/x, 'although the flush succeeds';
+    like delete node('a')->{ended}, qr/source\ is\ kept/x, "Proxmox can't continue, and delete the source";
+    deactivate('a', $disk);
+};
+
+subtest "a copy isn't blamed for the errors of reads or of other disks" => sub {
+    my $disk = allocate_copy(262);
+    my $device = activate('a', $disk)->{device};
+    node('a')->log_in_kernel("I/O error, dev ${device}a, sector 8 op 0x1:(WRITE) flags 0x0");
+    node('a')->log_in_kernel("I/O error, dev $device, sector 8 op 0x0:(READ) flags 0x0");
+    deactivate('a', $disk);
+    is node('a')->{ended}, undef, 'the task continues';
+};
+
+subtest 'a copy whose program has swallowed the error has no size' => sub {
+    my $disk = allocate_copy(263);
+    my $device = activate('a', $disk)->{device};
+    node('a')->log_in_kernel("Buffer I/O error on dev $device, logical block 0, lost async page write");
+    refused sub { my $size = on('a')->volume_size_info($scfg, 'san', $disk); $size / 1024 },
+        qr/copy\ is\ incomplete/x, 'as after Proxmox has copied an EFI disk';
+    deactivate('a', $disk);
+};
+
 subtest 'a copy that a running guest has switched to never fails' => sub {
-    my $disk = allocate(229);
+    my $disk = allocate_copy(229);
     activate('a', $disk);
     my $guest = opened('a', $disk);
     local $0 = 'kvm';

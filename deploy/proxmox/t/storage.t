@@ -58,4 +58,17 @@ refused \&status_with, qr/no\ usable\ token/x, 'removing the storage removes the
 $plugin->on_update_hook('san', {}, 'sandrift-token' => $ENV{SANDRIFT_TOKEN});
 ok + (status_with())[3], 'a new token is stored';
 
+$plugin->on_delete_hook('san', $scfg);
+node('a')->save('/root/token', $ENV{SANDRIFT_TOKEN});
+refused sub { $plugin->on_add_hook('san', $scfg, 'sandrift-token-file' => '/root/none') }, qr/is\ missing/x,
+    'a missing file of a token is named';
+{
+    local node('a')->{other_user} = 1;
+    refused sub { $plugin->on_add_hook('san', $scfg, 'sandrift-token-file' => '/root/token') }, qr/only\ root/x,
+        "other users can't have the node's files read";
+}
+$plugin->on_add_hook('san', $scfg, 'sandrift-token-file' => '/root/token');
+node('a')->remove('/root/token');
+ok + (status_with())[3], 'a token from a file is stored';
+
 done_testing;

@@ -18,12 +18,14 @@ sub new ($class, $name) {
     my $self = $class->SUPER::new($root);
     symlink '/proc', "$root/proc" or die "$!\n";
     $self->@{qw(name quorum records logins count)} = ($name, 1, {}, {}, 0);
+    $self->save('/dev/kmsg', '6,1,0,-;Linux starts');
     return $self;
 }
 
 sub name ($self) { return $self->{name} }
-sub is_task ($self) { return 1 }
+sub is_task ($self) { return !$self->{is_daemon} }
 sub end_task ($self, $why) { return $self->{ended} = $why }
+sub is_root ($self) { return !$self->{other_user} }
 sub has_quorum ($self) { return $self->{quorum} }
 sub is_online ($self, $node) { return !$self->{offline}{$node} }
 
@@ -47,6 +49,12 @@ sub leftovers ($self) {
 
 sub set_state ($self, $login, $state) {
     return $self->save("/sys/class/iscsi_session/session$login->{number}/state", $state);
+}
+
+sub log_in_kernel ($self, $message) {
+    open my $log, '>>', $self->path('/dev/kmsg') or die "$!\n";
+    print {$log} "3,2,0,-;$message\n" and close $log or die "$!\n";
+    return;
 }
 
 # Whether the target takes a write with this login's name and secret.

@@ -102,8 +102,8 @@ sub _pvesm ($self, $verb, $subject, @words) {
     # The test's server has another address, and no TLS.
     $scfg{'sandrift-addresses'} = $self->{admin};
     delete $scfg{'sandrift-ca'};
-    my %sensitive = delete %scfg{'sandrift-token'};
-    $self->on_add_hook($storeid, \%scfg, %sensitive);
+    $self->host->save('/root/token', $self->_shell('cat ' . delete $scfg{'sandrift-token-file'}));
+    $self->on_add_hook($storeid, \%scfg, 'sandrift-token-file' => '/root/token');
     $self->{storages}{$storeid} = \%scfg;
     return;
 }

@@ -34,7 +34,7 @@ sub copied ($directory = 'east-guests') {
     return [split q{ }, $west->enter("cd $directory && find * -type f | sort")];
 }
 
-$east->enter('pvesm add sandrift san --sandrift-token "$(cat token)"');
+$east->enter('pvesm add sandrift san --sandrift-token-file token');
 my $san = $east->storage('san');
 $east->call(alloc_image => 'san', 900, 'raw', undef, 1024);
 $east->write_to('san:vm-900-disk-0', 'golden');

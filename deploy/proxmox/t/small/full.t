@@ -17,6 +17,12 @@ sub becomes_full ($is_full) {
     return PVE::Storage::Custom::Sandrift::Host->new->await(60, sub { !api_of()->quota->{full} == !$is_full });
 }
 
+{
+    local $0 = 'task UPID:a:000004D2:0001E240:677F0000:move_volume:400:root@pam:';
+    refused sub { allocate(32) }, qr/has\ only\ \d+\ MiB\ free/x, "a container's disk is moved only if it fits";
+    ok $plugin->free_image('san', $scfg, allocate(1)) // 1, 'a smaller one is taken';
+}
+
 my $disk = allocate(8);
 write_to($disk, 'x' x (8 << 20));
 ok becomes_full(1), 'a guest fills the cluster';

@@ -13,6 +13,7 @@ use PVE::Storage::Custom::Sandrift::Api;
 use PVE::Storage::Custom::Sandrift::Catalog;
 use PVE::Storage::Custom::Sandrift::FailedCopy;
 use PVE::Storage::Custom::Sandrift::Host;
+use PVE::Storage::Custom::Sandrift::KernelLog;
 use PVE::Storage::Custom::Sandrift::Records;
 use PVE::Storage::Custom::Sandrift::Stream;
 
@@ -21,6 +22,7 @@ use parent qw(PVE::Storage::Plugin);
 my $NEWEST_API = 15;
 my $LIST_SECONDS = 10;
 my $TOKEN = 'sandrift-token';
+my $TOKEN_FILE = 'sandrift-token-file';
 my $TEST_OF = 'sandrift-test-of';
 my $BASE_SNAPSHOT = '__base__';
 my $FORMAT = 'raw+size';
@@ -35,9 +37,9 @@ my %FEATURES = (
     sparseinit => { base => 1, current => 1 },
 );
 
-# The process that has created each disk, until Proxmox has asked for the disk's size. A task
-# inherits these from its daemon.
-my %creators;
+# For each new disk, until its writes are checked: the process that has created it, and the kernel's
+# log since then. A task inherits these from its daemon.
+my %new_disks;
 
 push @PVE::Storage::Plugin::SHARED_STORAGE, type();    ## no critic (ProhibitPackageVars)
 
@@ -55,7 +57,7 @@ sub plugindata (@) {
     return {
         content => [{ images => 1, rootdir => 1 }, { images => 1, rootdir => 1 }],
         format => [{ raw => 1 }, 'raw'],
-        'sensitive-properties' => { $TOKEN => 1 },
+        'sensitive-properties' => { $TOKEN => 1, $TOKEN_FILE => 1 },
     };
 }
 
@@ -67,7 +69,11 @@ sub properties (@) {
         },
         $TOKEN => {
             type => 'string',
-            description => 'The token of an admin who is bound to a prefix.',
+            description => "The token itself, for callers of Proxmox's API. On a command line, use $TOKEN_FILE.",
+        },
+        $TOKEN_FILE => {
+            type => 'string',
+            description => 'A file with the token of an admin who is bound to a prefix. It is read once.',
         },
         'sandrift-ca' => {
             type => 'string',
@@ -126,7 +132,7 @@ sub options (@) {
 }
 
 sub on_add_hook ($class, $storeid, $scfg, %sensitive) {
-    my $token = $sensitive{$TOKEN} // die "$TOKEN is missing\n";
+    my $token = $class->_given_token(\%sensitive) // die "$TOKEN_FILE is missing\n";
     $scfg->{'sandrift-cluster'} = $class->_check($storeid, $scfg, $token);
     my $catalog = $class->_catalog($storeid, $scfg, $class->_api($storeid, $scfg, $token));
     die "the token's prefix already has disks of a storage '$storeid'. If they are another Proxmox cluster's,"
@@ -143,7 +149,7 @@ sub on_update_hook ($class, $storeid, $update, %sensitive) {
 }
 
 sub on_update_hook_full ($class, $storeid, $scfg, $update, $delete, $sensitive, @) {
-    my $token = $sensitive->{$TOKEN};
+    my $token = $class->_given_token($sensitive);
     die "$TOKEN can be replaced, but not removed\n" if exists $sensitive->{$TOKEN} && !defined $token;
     my @deleted = ($delete // [])->@*;
 
@@ -184,10 +190,8 @@ sub get_identity ($class, $scfg, $storeid, @) {
 sub status ($class, $storeid, $scfg, @) {
     my $api = $class->_api($storeid, $scfg);
     my $quota = $api->quota;
-    my $replicas = $scfg->{'sandrift-replicas'}
-        // $api->request(GET => '/v1/volume-defaults', timeout => $LIST_SECONDS)->{replicas};
     my $used = $quota->{usedBytes} // 0;
-    my $free = int($quota->{freeBytes} / $replicas);
+    my $free = int($quota->{freeBytes} / _replicas($api, $scfg));
     $free = min($free, max(0, $quota->{quotaBytes} - $used)) if $quota->{quotaBytes};
     return ($used + $free, $free, $used, 1);
 }
@@ -239,6 +243,9 @@ sub volume_has_feature ($class, $scfg, $feature, $storeid, $volname, $snapname =
 sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
     die "Sandrift holds raw disks only, and not $format\n" if $format ne 'raw';
     $name ||= $class->find_free_diskname($storeid, $scfg, $vmid);
+    my $host = $class->host;
+    $class->_require_space($storeid, $scfg, $kib * 1024) if $host->is_moving_container;
+    my $log = $host->is_task && PVE::Storage::Custom::Sandrift::KernelLog->new($host);
     $class->_catalog($storeid, $scfg)->create(
         $class->_new_name($name, $vmid), $kib * 1024,
         $scfg->{'sandrift-replicas'} ? (replicas => 0 + $scfg->{'sandrift-replicas'}) : (),
@@ -248,23 +255,21 @@ sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
         $scfg->{'sandrift-compression'} ? (compression => $scfg->{'sandrift-compression'}) : (),
         multipath => $scfg->{'sandrift-multipath'} ? JSON::true : JSON::false,
     );
-    $creators{"$storeid:$name"} = $$ if $class->host->is_task;
+    $new_disks{"$storeid:$name"} = { pid => $$, log => $log } if $log;
     return $name;
 }
 
 sub free_image ($class, $storeid, $scfg, $volname, @) {
     my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    delete $new_disks{"$storeid:$name"};
     my $disk = $catalog->find($name) or return $activation->forget;
     return $activation->while_detached($disk, sub { $catalog->remove($disk) });
 }
 
 sub volume_size_info ($class, $scfg, $storeid, $volname, $timeout = undef, @) {
     my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
-    my $is_new = (delete $creators{"$storeid:$name"} // 0) == $$;
-
-    # A guest that has switched to the copy sees its own errors, and must get its new configuration.
-    if ($is_new && $activation->is_active_without_guest && !eval { $activation->flush; 1 }) {
-        return PVE::Storage::Custom::Sandrift::FailedCopy->new($class->host, $@);
+    if (my $failure = _failure_of_new_disk($storeid, $name, $activation)) {
+        return PVE::Storage::Custom::Sandrift::FailedCopy->new($class->host, $failure);
     }
     my $disk = $catalog->disk($name, timeout => $timeout || $LIST_SECONDS);
     return wantarray ? ($disk->{bytes}, 'raw', $disk->@{qw(used base created)}) : $disk->{bytes};
@@ -292,6 +297,9 @@ sub create_base ($class, $storeid, $scfg, $volname, @) {
     my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
     my $new_name = $name =~ s/\Avm-/base-/xr;
     die "disk '$name' is a template already\n" if $new_name eq $name;
+    if (my $failure = _failure_of_new_disk($storeid, $name, $activation)) {
+        die "the copy is incomplete: $failure\n";
+    }
     $catalog->require_free($new_name);
     my $disk = $catalog->disk($name);
     my $convert = sub {
@@ -324,7 +332,16 @@ sub activate_volume ($class, $storeid, $scfg, $volname, $snapname = undef, @) {
 }
 
 sub deactivate_volume ($class, $storeid, $scfg, $volname, $snapname = undef, @) {
-    my (undef, $activation) = $class->_open($storeid, $scfg, $volname);
+    my (undef, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+
+    # This is Proxmox's only call after it has copied a container's disk. It would take an error for a
+    # warning, and then delete the source.
+    if (my $failure = !$snapname && _failure_of_new_disk($storeid, $name, $activation)) {
+        my $why = "the copy is incomplete, and its source is kept: $failure. Don't use $storeid:$name;"
+            . ' /usr/share/doc/sandrift-proxmox/proxmox.md says how to return to the source';
+        $class->host->end_task($why);
+        die "$why\n";
+    }
     $activation->deactivate(_snapname($snapname));
     return 1;
 }
@@ -431,6 +448,9 @@ sub volume_import ($class, $scfg, $storeid, $stream, $volname, $format, $snapnam
         return $class->alloc_image($storeid, $scfg, $vmid, 'raw', $name, $bytes / 1024);
     };
     my $name = $class->cluster_lock_storage($storeid, 1, undef, $allocate);
+
+    # This copy sees its own errors, and cleans up after them.
+    delete $new_disks{"$storeid:$name"};
     my $is_received = eval {
         my $path = $class->map_volume($storeid, $scfg, $name);
         PVE::Storage::Custom::Sandrift::Stream::receive_disk($path, $bytes, $stream);
@@ -453,7 +473,7 @@ sub host ($class) {
 sub _api ($class, $storeid, $scfg, $token = undef) {
     $token //= $class->host->text(_token_file($storeid));
     $token =~ /\A[[:graph:]]+\z/xa
-        or die "storage '$storeid' has no usable token; set it with 'pvesm set $storeid --$TOKEN'\n";
+        or die "storage '$storeid' has no usable token; set it with 'pvesm set $storeid --$TOKEN_FILE FILE'\n";
     return PVE::Storage::Custom::Sandrift::Api->new(
         token => $token,
         map { $_ => $scfg->{"sandrift-$_"} } qw(addresses ca cluster),
@@ -478,6 +498,45 @@ sub _open ($class, $storeid, $scfg, $volname) {
         name => $name,
     );
     return ($catalog, $activation, $name);
+}
+
+# Returns the token from either option. All users of a node can read a command's arguments, but not a file.
+sub _given_token ($class, $sensitive) {
+    my $file = $sensitive->{$TOKEN_FILE} // return $sensitive->{$TOKEN};
+    die "give either $TOKEN_FILE or $TOKEN\n" if defined $sensitive->{$TOKEN};
+
+    # Others could have any of the node's files sent to a server of their choice.
+    die "only root\@pam may use $TOKEN_FILE\n" if !$class->host->is_root;
+    return $class->host->certain_text($file) =~ /\A\s*([[:graph:]]+)\s*\z/xa
+        ? $1
+        : die "$file is missing, or holds no token\n";
+}
+
+sub _replicas ($api, $scfg) {
+    return $scfg->{'sandrift-replicas'}
+        // $api->request(GET => '/v1/volume-defaults', timeout => $LIST_SECONDS)->{replicas};
+}
+
+# Proxmox switches a container to its copy before the plugin can check it, so that copy must not fail.
+sub _require_space ($class, $storeid, $scfg, $bytes) {
+    my $api = $class->_api($storeid, $scfg);
+    my $space = $api->request(GET => '/v1/quota?classes=true', timeout => $LIST_SECONDS);
+    my $disk_class = $scfg->{'sandrift-disk-class'};
+    my $free = min($space->{freeBytes}, $disk_class ? $space->{freeBytesByClass}{$disk_class} // () : ());
+    my ($needed_mib, $free_mib) = map { int($_ / 2**20) } $bytes, $free / _replicas($api, $scfg);
+    die "the disk has $needed_mib MiB, and the Sandrift cluster has only $free_mib MiB free;"
+        . " free or add space, or back the container up and restore it to this storage\n"
+        if $needed_mib > $free_mib;
+    return;
+}
+
+# If this process has created the disk, checks once that its writes have arrived, and returns why not.
+# A guest that has switched to the copy sees its own errors, and must get its new configuration.
+sub _failure_of_new_disk ($storeid, $name, $activation) {
+    my $new = delete $new_disks{"$storeid:$name"};
+    return if !$new || $new->{pid} != $$ || !$activation->is_active_without_guest;
+    return if eval { $activation->require_written($new->{log}); 1 };
+    return $@ =~ s/\n\z//xr;
 }
 
 # Returns the cluster's id, if the settings and the token work.

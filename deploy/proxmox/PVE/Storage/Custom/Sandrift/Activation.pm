@@ -94,8 +94,13 @@ sub is_active_without_guest ($self) {
     return $self->is_active && !$self->{initiator}->has_guest($self->_iface(undef));
 }
 
-sub flush ($self) {
-    return $self->_locked(sub { $self->_flush });
+# Dies unless all writes since the kernel's log was opened have arrived.
+sub require_written ($self, $log) {
+    return $self->_locked(sub {
+        $self->_flush;
+        my $failure = $log->failed_write($self->{initiator}->device($self->_iface(undef))) or return;
+        die "writes to disk '$self->{name}' have failed, perhaps because the cluster is full: $failure\n";
+    });
 }
 
 sub await_size ($self, $bytes) {

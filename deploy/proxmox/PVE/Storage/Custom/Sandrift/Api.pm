@@ -130,7 +130,7 @@ sub _ask ($self, $method, $url, $options) {
     return { problem => q{}, answer => $answer } if $response->is_success;
     my ($type) = ($answer->{type} // q{}) =~ /\Aurn:sandrift:problem:(.+)\z/x;
     return _no_answer('it is no Sandrift server: ' . $response->status_line) if !$type;
-    my $advice = $response->code == 401 ? '; set a valid sandrift-token' : q{};
+    my $advice = $response->code == 401 ? '; set a valid sandrift-token-file' : q{};
     return { problem => $type, detail => $answer->{detail} . $advice };
 }
 

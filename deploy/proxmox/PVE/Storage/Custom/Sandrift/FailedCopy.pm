@@ -12,7 +12,6 @@ use v5.36;
 use overload q{""} => sub ($self, @) { die "$self->{why}\n" }, fallback => 1;
 
 sub new ($class, $host, $error) {
-    chomp $error;
     return bless { host => $host, why => "the copy is incomplete, and its source is kept: $error" }, $class;
 }
 

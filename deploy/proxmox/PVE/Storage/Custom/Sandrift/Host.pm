@@ -41,6 +41,16 @@ sub is_task ($self) {
     return PVE::RESTEnvironment->can('is_worker') && PVE::RESTEnvironment->is_worker;
 }
 
+# Whether this process moves a container's disk. Proxmox names a task's process after the task.
+sub is_moving_container ($self) {
+    return $0 =~ /\Atask\ UPID:.*:move_volume:/x;
+}
+
+# Whether Proxmox's user is root, and not one who may only manage storage.
+sub is_root ($self) {
+    return !PVE::RESTEnvironment->can('get') || PVE::RESTEnvironment->get->get_user eq 'root@pam';
+}
+
 # Ends this process in a way that no eval catches. Proxmox shows the last line as the task's result.
 sub end_task ($self, $why) {
     syswrite STDERR, "TASK ERROR: $why\n";

@@ -92,13 +92,13 @@ sub await_size ($self, $iface, $bytes) {
     my $map = $self->_map($iface);
     $self->_must('resize the multipath map', qw(multipathd resize map), $self->_name_of($map))
         if $map && !$fits->($map);
-    $self->_await("the size of $bytes bytes", sub { $fits->($self->_device($iface)) });
+    $self->_await("the size of $bytes bytes", sub { $fits->($self->device($iface)) });
     return;
 }
 
 sub is_open ($self, $iface) {
     my $host = $self->{host};
-    my $device = $self->_device($iface) or return 0;
+    my $device = $self->device($iface) or return 0;
     return 0 if !$host->is_open($device);
     $host->run(qw(udevadm settle), "--timeout=$UDEV_SECONDS");
     return !$host->await($CLOSE_SECONDS, sub { !$host->is_open($device) });
@@ -106,14 +106,14 @@ sub is_open ($self, $iface) {
 
 # Whether the process of a virtual machine has the disk open.
 sub has_guest ($self, $iface) {
-    my $device = $self->_device($iface) or return 0;
+    my $device = $self->device($iface) or return 0;
     return any { /\A(?:kvm|qemu-system|swtpm)/x } $self->{host}->programs_using($device);
 }
 
 # Returns when the node's cached writes have arrived. Unlike blockdev, sync tells of those that failed.
 sub flush ($self, $iface) {
     my $host = $self->{host};
-    my $device = $self->_device($iface) or return;
+    my $device = $self->device($iface) or return;
     my ($target) = map { $_->{target} } $self->sessions($iface);
     my $is_reachable = sub {
         any { $_->{is_up} } $self->sessions($iface);
@@ -323,15 +323,15 @@ sub _name_of ($self, $map) {
     return $self->{host}->text("/sys/class/block/$map/dm/name") =~ /\A(\w[\w.-]*)\z/xa ? $1 : $map;
 }
 
-# A map may also hold a single path, which can't be used directly then.
-sub _device ($self, $iface) {
+# The name of a disk's block device. A map may also hold a single path, which can't be used directly then.
+sub device ($self, $iface) {
     my @paths = $self->sessions($iface);
     return (first { $_ } (map { $_->{map} } @paths), (map { $_->{device} } @paths)) // q{};
 }
 
 sub _stable_path ($self, $iface) {
     my $host = $self->{host};
-    my $device = $self->_device($iface);
+    my $device = $self->device($iface);
     return first { (readlink($host->path($_)) // q{}) eq "../../$device" }
         map { "/dev/disk/by-id/$_" } $host->names('/dev/disk/by-id', qr/(?:dm-uuid|scsi|wwn)-[\w-]+/x);
 }

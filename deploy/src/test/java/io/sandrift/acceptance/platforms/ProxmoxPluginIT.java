@@ -70,6 +70,12 @@ class ProxmoxPluginIT {
   }
 
   @Test
+  void aServerOnANodeStopsAfterTheGuests() throws Exception {
+    assertThat(Files.readAllLines(Path.of("src/dist/systemd/sandrift-server.service")))
+        .contains("Before=pve-guests.service pve-ha-lrm.service");
+  }
+
+  @Test
   void thePackageHoldsEveryModuleAndNeedsNoJava() throws Exception {
     Program.DPKG.require();
     Tool.run(TIMEOUT, "proxmox/build-package", directory.toString()).expectSuccess();
@@ -80,7 +86,10 @@ class ProxmoxPluginIT {
       List<String> modules =
           files.map(file -> "./usr/share/perl5/" + sources.relativize(file)).toList();
 
-      assertThat(Tool.run(TIMEOUT, "dpkg-deb", "--contents", deb).output()).contains(modules);
+      assertThat(Tool.run(TIMEOUT, "dpkg-deb", "--contents", deb).output())
+          .contains(modules)
+          .contains("udev/rules.d/61-sandrift-proxmox.rules")
+          .containsPattern("-rwxr-xr-x .*/udev/sandrift-guest-disk");
       assertThat(Tool.run(TIMEOUT, "dpkg-deb", "--field", deb, "Depends").output())
           .contains("libpve-storage-perl")
           .doesNotContain("java");
