@@ -300,13 +300,14 @@ class OffsiteBackupIT {
     String schedule = "backup schedule --label team=none --to nas ";
     site.run(
         schedule
-            + "--every 1d --keep 7 --at 02:30 --zone Asia/Tokyo --verify-every 1w --rate 1MiB/s");
+            + "--every 1d --keep 7 --at 02:30 --zone Asia/Tokyo --verify-every 2w --rate 1MiB/s");
 
     assertThat(site.run(schedule + "--every 1y --keep 3"))
-        .containsPattern("1w +every 365d keep 3 at 02:30 Asia/Tokyo");
+        .containsPattern("2w +every 365d keep 3 at 02:30 Asia/Tokyo");
     assertThat(site.run(schedule + "--at 04:00 --verify-every never"))
         .containsPattern("never +every 365d keep 3 at 04:00 Asia/Tokyo");
     assertThat(site.json(schedule + "--zone UTC").path("bytesPerSecond").asLong()).isEqualTo(MIB);
+    assertThat(site.run(schedule + "--at 05:00")).contains("never");
     assertThat(site.json(schedule + "--rate 0").path("bytesPerSecond").asLong()).isZero();
   }
 
@@ -314,7 +315,7 @@ class OffsiteBackupIT {
   @Tag("long")
   void aScheduleCoversItsLabelAndItsFailureIsAnAlert() throws Exception {
     site.run("volume create other --size 1MiB");
-    site.run("backup schedule --label team=web --to nas --every 1w --keep 2 --verify-every 1w");
+    site.run("backup schedule --label team=web --to nas --every 1w --keep 2");
     site.eventually("backup status", "db +nas +1w +\\d+ s ago +\\d+ s ago +ok\nother .* no backup");
 
     Files.move(nas, files.resolve("unmounted"));
@@ -457,7 +458,8 @@ class OffsiteBackupIT {
 
     backUp("db");
     assertThat(site.run("backup list nas")).contains("lost after " + whole);
-    assertThat(site.run("backup restore nas db --as copy")).contains("--backup " + whole);
+    assertThat(site.run("backup restore nas db --as copy --accept-loss"))
+        .contains("--backup " + whole);
     site.eventually("cluster alerts", "StandbyBehind.*standby");
     assertThat(site.json("backup status").at("/standbys/0/backup").asText()).isEqualTo(whole);
 
@@ -488,7 +490,7 @@ class OffsiteBackupIT {
       site.run(command + " --accept-loss");
     }
     site.run("volume import imported --from " + file);
-    site.run("backup restore nas db --as restored");
+    site.run("backup restore nas db --as restored --accept-loss");
     for (String volume : List.of("clone", "imported", "restored")) {
       assertThat(site.json("volume show " + volume).has("damaged")).as(volume).isTrue();
     }

@@ -3,15 +3,20 @@ package io.sandrift.server.backup;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.schedule.ConsistencyGroup;
 import io.sandrift.volume.schedule.Interval;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +33,36 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
 
   private static final Duration MIN_GRACE = Duration.ofMinutes(10);
   private static final Duration MAX_GRACE = Duration.ofHours(6);
+
+  /**
+   * Divides the scheduled volumes into those that one job backs up: a {@link ConsistencyGroup}'s
+   * volumes with the same target, or a single volume. The groups keep the order of their first
+   * volumes. One that is too large for a job is split by name.
+   */
+  static List<List<BackupCoverage>> groups(List<BackupCoverage> all) {
+    Map<List<String>, List<BackupCoverage>> byKey =
+        all.stream()
+            .filter(its -> !its.schedules.isEmpty())
+            .collect(
+                Collectors.groupingBy(
+                    BackupCoverage::groupKey, LinkedHashMap::new, Collectors.toList()));
+    List<List<BackupCoverage>> groups = new ArrayList<>();
+    for (List<BackupCoverage> members : byKey.values()) {
+      List<BackupCoverage> sorted =
+          members.stream().sorted(Comparator.comparing(its -> its.volume.name())).toList();
+      for (int from = 0; from < sorted.size(); from += Backups.MAX_VOLUMES_AT_ONCE) {
+        groups.add(
+            sorted.subList(from, Math.min(sorted.size(), from + Backups.MAX_VOLUMES_AT_ONCE)));
+      }
+    }
+    return groups;
+  }
+
+  private List<String> groupKey() {
+    return List.of(
+        status.target(),
+        ConsistencyGroup.of(volume.labels()).map(ConsistencyGroup::label).orElse(status.volume()));
+  }
 
   Stream<RetentionRule> rules() {
     return schedules.stream().flatMap(schedule -> schedule.rules().stream());
@@ -55,12 +90,16 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
     return status.newest() != null
         && mayRetry(status.verified().failure(), now)
         && schedules.stream()
-            .map(BackupSchedule::verifyEvery)
+            .flatMap(schedule -> schedule.verification().stream())
             .anyMatch(
                 every ->
-                    every != null
-                        && (last == null
-                            || Duration.between(last, now).abs().compareTo(every.length()) >= 0));
+                    last == null
+                        || Duration.between(last, now).abs().compareTo(every.length()) >= 0);
+  }
+
+  /** Whether a schedule verifies the backups. */
+  boolean isVerified() {
+    return schedules.stream().anyMatch(schedule -> schedule.verification().isPresent());
   }
 
   static boolean mayRetry(BackupStatus.@Nullable Failure failure, Instant now) {
@@ -109,8 +148,7 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
 
   /** Why the last scheduled verification couldn't finish, while a schedule wants one. */
   public Optional<BackupStatus.Failure> verificationFailure() {
-    return Optional.ofNullable(status.verified().failure())
-        .filter(its -> schedules.stream().anyMatch(schedule -> schedule.verifyEvery() != null));
+    return Optional.ofNullable(status.verified().failure()).filter(its -> isVerified());
   }
 
   /** The rules that keep a backup besides the schedules' present ones. */
@@ -122,9 +160,10 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
             .orElse(Objects.requireNonNullElse(status.notes().firstRules(), List.of()));
   }
 
-  /** The lowest of its schedules' limits; 0 for none. */
-  long bytesPerSecond() {
-    return schedules.stream()
+  /** The lowest limit of a group's schedules; 0 for none. */
+  static long bytesPerSecond(List<BackupCoverage> group) {
+    return group.stream()
+        .flatMap(its -> its.schedules().stream())
         .mapToLong(BackupSchedule::bytesPerSecond)
         .filter(rate -> rate > 0)
         .min()

@@ -195,6 +195,11 @@ public final class BackupIndex {
     }
   }
 
+  /** Reads a root from the target itself, and throws if it is damaged. */
+  Optional<BackupRoot> root(BackupName name) {
+    return repository.root(name);
+  }
+
   List<BackupRoot> readable(List<BackupName> names) {
     return read(names).stream().map(Entry::root).filter(Objects::nonNull).toList();
   }

@@ -102,9 +102,12 @@ final class BackupScheduler implements AutoCloseable {
     coverages.sort(
         Comparator.comparing(
             its -> Objects.requireNonNullElse(its.status().lastScheduled(), Instant.EPOCH)));
-    for (BackupCoverage coverage : coverages) {
-      queueIfDue(BackupJob.Kind.CREATE, coverage, its -> its.isBackupDue(now), maxQueued);
-      queueIfDue(BackupJob.Kind.VERIFY, coverage, its -> its.isVerificationDue(now), maxQueued);
+    for (List<BackupCoverage> group : BackupCoverage.groups(coverages)) {
+      queueIfDue(BackupJob.Kind.CREATE, group, its -> its.isBackupDue(now), maxQueued);
+      for (BackupCoverage one : group) {
+        queueIfDue(
+            BackupJob.Kind.VERIFY, List.of(one), its -> its.isVerificationDue(now), maxQueued);
+      }
     }
     for (BackupTarget target : tables.targets().cached().values()) {
       if (target.writable() && host.clock().doubt().isEmpty() && isCollectionDue(target, now)) {
@@ -115,24 +118,39 @@ final class BackupScheduler implements AutoCloseable {
     }
   }
 
+  /** Queues one job for all volumes of a group, if it is due for any of them. */
   private void queueIfDue(
-      BackupJob.Kind kind, BackupCoverage seen, Predicate<BackupCoverage> isDue, int maxQueued) {
-    if (!isDue.test(seen)) {
+      BackupJob.Kind kind,
+      List<BackupCoverage> group,
+      Predicate<BackupCoverage> isDue,
+      int maxQueued) {
+    if (group.stream().noneMatch(isDue)) {
       return;
     }
-    String target = seen.status().target();
-    String volume = seen.status().volume();
+    String target = group.get(0).status().target();
+    List<BackupJob.Part> parts =
+        group.stream().map(seen -> BackupJob.Part.of(seen.volume(), null)).toList();
     List<BackupJob> queued = tables.unfinished(kind, target).toList();
     // The status is read after the jobs, because a job records its result before it ends.
     if (queued.stream().filter(job -> !job.waits()).count() < maxQueued
-        && queued.stream().noneMatch(job -> job.concerns(volume))
-        && isDue.test(
-            new BackupCoverage(seen.volume(), tables.status(target, volume), seen.schedules()))) {
+        && queued.stream()
+            .noneMatch(job -> parts.stream().anyMatch(its -> job.concerns(its.volume())))
+        && group.stream().map(this::withCurrentStatus).anyMatch(isDue)) {
       tables.queue(
           new BackupJob.Order(
-              kind, target, "", host.clock().instant(), seen.bytesPerSecond(), false),
-          List.of(BackupJob.Part.of(seen.volume(), null)));
+              kind,
+              target,
+              "",
+              host.clock().instant(),
+              BackupCoverage.bytesPerSecond(group),
+              false),
+          parts);
     }
+  }
+
+  private BackupCoverage withCurrentStatus(BackupCoverage seen) {
+    BackupStatus status = tables.status(seen.status().target(), seen.status().volume());
+    return new BackupCoverage(seen.volume(), status, seen.schedules());
   }
 
   private boolean isCollectionDue(BackupTarget target, Instant now) {

@@ -7,6 +7,8 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -100,6 +102,17 @@ record BackupTables(
     return statuses
         .cached(BackupStatus.key(target, volume))
         .orElseGet(() -> BackupStatus.empty(target, volume));
+  }
+
+  /** Reads the schedules from ZooKeeper, because a user may just have asked to keep more. */
+  BackupCoverage coverage(String target, Volume volume) {
+    return new BackupCoverage(
+        volume,
+        status(target, volume.id().toString()),
+        Znodes.children(zookeeper, ZnodeTree.BACKUP_SCHEDULES.path()).stream()
+            .flatMap(key -> schedules.read(key).stream())
+            .filter(schedule -> schedule.target().equals(target) && schedule.covers(volume))
+            .toList());
   }
 
   void changeStatus(String target, String volume, UnaryOperator<BackupStatus> change) {

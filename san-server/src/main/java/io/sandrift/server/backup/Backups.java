@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class Backups implements AutoCloseable {
 
-  private static final int MAX_VOLUMES_AT_ONCE = 64;
+  static final int MAX_VOLUMES_AT_ONCE = 64;
 
   private final BackupContext host;
   private final BackupTables tables;

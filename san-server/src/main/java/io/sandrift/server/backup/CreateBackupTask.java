@@ -1,6 +1,5 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.iscsi.access.AccessList;
@@ -11,7 +10,7 @@ import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.PieceCounts;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.retention.BackupRegistration;
-import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.backup.retention.SuccessorCheck;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.backup.transfer.PieceDevice;
 import io.sandrift.volume.backup.transfer.PieceRanges;
@@ -19,10 +18,10 @@ import io.sandrift.volume.backup.transfer.Upload;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,12 +29,16 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The job that backs up one or more volumes from snapshots of the same point in time, and then
  * applies their schedules' retention rules.
  */
 final class CreateBackupTask implements BackupJobTask {
+  private static final Logger log = LoggerFactory.getLogger(CreateBackupTask.class);
+
   /**
    * Stands for the id of the last backup before a data loss, if there is no backup from before it.
    */
@@ -60,13 +63,33 @@ final class CreateBackupTask implements BackupJobTask {
     targets.writable(target.name());
     repository.requireWriter(targets.cluster());
     takeSnapshots(control.job());
+    boolean isScheduled = control.job().order().by().isEmpty();
+    List<String> failures = new ArrayList<>();
     for (BackupJob.Part part : control.job().parts()) {
-      if (!part.done()) {
-        backUp(control, target, repository, part, threads);
+      try {
+        if (!part.done()) {
+          backUp(control, target, repository, part, threads);
+        }
+      } catch (BackupException e) {
+        if (!isScheduled) {
+          throw e;
+        }
+        // One unreadable volume must not leave the rest of its group without backups.
+        control.check();
+        failures.add(String.valueOf(e.getMessage()));
       }
     }
-    // A group's backup counts only when all of it is there.
-    control.job().parts().forEach(part -> record(control.job(), target, repository, part.volume()));
+    BackupJob job = control.job();
+    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
+    List<BackupJob.Part> done = job.parts().stream().filter(BackupJob.Part::done).toList();
+    done.forEach(part -> record(job, target, index, part.volume()));
+    if (isScheduled && !done.isEmpty() && host.clock().doubt().isEmpty()) {
+      new ScheduledExpiry(host, tables, job, target, repository)
+          .run(index, new SuccessorCheck(repository, control, threads));
+    }
+    if (!failures.isEmpty()) {
+      throw BackupException.conflict(failures.get(0));
+    }
     control.conclude("");
   }
 
@@ -149,12 +172,23 @@ final class CreateBackupTask implements BackupJobTask {
         throw new RetryJobException(
             "the backup begins again, because the volume may have lost data");
       }
-      UploadCheck sent = new UploadCheck(repository, control, threads);
-      if (!target.location().needsCredentials()) {
-        sent.requirePresent(
-            top, registration.base(), () -> control.save(fromScratch(part, snapshot, stored)));
+      UploadCheck sent = new UploadCheck(repository, pieces, control, threads);
+      PieceCounts amounts = PieceCounts.of(repository, top, registration.base());
+      boolean hadLostPieces;
+      try {
+        hadLostPieces =
+            sent.complete(
+                top,
+                amounts != null && target.location().needsCredentials()
+                    ? UploadCheck.bucketSample(amounts.held())
+                    : any -> true,
+                currentLock(repository, registration.base()));
+      } catch (BackupDamageException e) {
+        control.save(fromScratch(part, snapshot, stored));
+        tables.queueVerification(job, part.volume(), part.name(), host.clock().instant());
+        throw new RetryJobException("the whole volume is read, because " + e.getMessage(), e);
       }
-      BackupCoverage coverage = coverage(target, volume);
+      BackupCoverage coverage = tables.coverage(target.name(), volume);
       String volumeName = volume.isDeleted() ? part.name() : volume.name().value();
       BackupRoot root =
           new BackupRoot(
@@ -176,7 +210,7 @@ final class CreateBackupTask implements BackupJobTask {
                       : previous == null ? "" : beforeLoss(previous, coverage.status(), losses),
                   Json.MAPPER.valueToTree(coverage.rules().toList()),
                   coverage.status().notes().origin(),
-                  PieceCounts.of(repository, top, registration.base()),
+                  amounts,
                   index.relatives(
                       job, name, volumeName, previous, coverage.status().notes().origin())));
       repository.requireWriter(targets.cluster());
@@ -192,10 +226,24 @@ final class CreateBackupTask implements BackupJobTask {
                       .adopting(losses.count(), coverage.rules().toList())
                       .accepting(losses.count()));
       if (isMarkedUnverified(target, name)) {
-        sent.repair(root, pieces);
+        sent.repair(root);
+      }
+      if (hadLostPieces) {
+        log.warn(
+            "Backup target '{}' had lost pieces of volume '{}'; they were sent again",
+            target.name(),
+            volumeName);
+        // It may also have lost pieces that only earlier backups need.
+        tables.queueVerification(job, part.volume(), part.name(), host.clock().instant());
       }
     }
     control.save(current(control, part).finished());
+  }
+
+  /** Until when a backup is locked; the epoch if it isn't, or no longer. */
+  private Instant currentLock(Repository repository, @Nullable BackupRoot backup) {
+    Instant until = backup == null ? Instant.EPOCH : repository.lockedUntil(backup.name());
+    return until.isAfter(host.clock().instant()) ? until : Instant.EPOCH;
   }
 
   private boolean isMarkedUnverified(BackupTarget target, BackupName backup) {
@@ -370,63 +418,23 @@ final class CreateBackupTask implements BackupJobTask {
     return new BackupRoot.Access(
         list.isOpen() && list.attachments().isEmpty(),
         !list.chapUsers().isEmpty(),
-        list.rules().stream()
-            .map(rule -> new BackupRoot.Rule(rule.isAllowed(), rule.initiator(), rule.network()))
-            .toList());
+        RestoredAccess.rulesOf(list));
   }
 
-  /** Notes the new backup, and deletes those that have expired. */
-  private void record(BackupJob job, BackupTarget target, Repository repository, String volume) {
-    TargetLedger.Store ledger = tables.ledger(target);
-    BackupIndex index = new BackupIndex(repository, ledger.read());
+  /** Notes the new backup in its volume's status. */
+  private void record(BackupJob job, BackupTarget target, BackupIndex index, String volume) {
+    Set<String> ids =
+        index.namesOf(volume).stream().map(BackupName::id).collect(Collectors.toSet());
     boolean isScheduled = job.order().by().isEmpty();
-    List<BackupName> names = new ArrayList<>(index.namesOf(volume));
-    List<BackupRoot> roots =
-        index.readable(isScheduled ? names : List.of(new BackupName(volume, job.id())));
-    BackupCoverage coverage =
-        host.findVolume(volume).map(found -> coverage(target, found)).orElse(null);
-    if (isScheduled
-        && coverage != null
-        && host.clock().doubt().isEmpty()
-        && ledger.read().deleted().size() < TargetLedger.MAX_DELETED) {
-      List<BackupName> expired =
-          RetentionRule.expired(
-                  coverage.rules().toList(),
-                  roots,
-                  coverage::madeUnder,
-                  root -> coverage.status().damageOf(root.name().id()).hasAny(),
-                  host.clock().instant())
-              .stream()
-              .map(BackupRoot::name)
-              .filter(name -> !repository.lockedUntil(name).isAfter(host.clock().instant()))
-              .limit(TargetLedger.MAX_DELETED / 8)
-              .toList();
-      ledger.update(before -> before.delete(expired));
-      names.removeAll(expired);
+    for (BackupRoot root : index.readable(List.of(new BackupName(volume, job.id())))) {
+      tables.changeStatus(
+          target.name(),
+          volume,
+          before ->
+              before
+                  .made(new BackupStatus.Newest(job.id(), root.taken()), isScheduled)
+                  .with(before.verified().retaining(ids::contains)));
     }
-    Set<String> ids = names.stream().map(BackupName::id).collect(Collectors.toSet());
-    roots.stream()
-        .filter(root -> root.name().id().equals(job.id()))
-        .forEach(
-            root ->
-                tables.changeStatus(
-                    target.name(),
-                    volume,
-                    before ->
-                        before
-                            .made(new BackupStatus.Newest(job.id(), root.taken()), isScheduled)
-                            .with(before.verified().retaining(ids::contains))));
-  }
-
-  /** Reads the schedules from ZooKeeper, because a user may just have asked to keep more. */
-  private BackupCoverage coverage(BackupTarget target, Volume volume) {
-    return new BackupCoverage(
-        volume,
-        tables.status(target.name(), volume.id().toString()),
-        Znodes.children(host.zookeeper(), ZnodeTree.BACKUP_SCHEDULES.path()).stream()
-            .flatMap(key -> tables.schedules().read(key).stream())
-            .filter(schedule -> schedule.target().equals(target.name()) && schedule.covers(volume))
-            .toList());
   }
 
   @Override

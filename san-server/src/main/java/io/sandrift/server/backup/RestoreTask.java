@@ -92,9 +92,18 @@ final class RestoreTask implements BackupJobTask {
                       e.getMessage(),
                       isStandby(job)
                           ? ""
-                          : "; the volume stays closed. Restore another backup, or repeat with --skip-damaged"))
+                          : "; the volume stays closed. Restore another backup, or repeat with --skip-damaged"
+                              + undoAdvice(part)))
           : deleted(name);
     }
+  }
+
+  private String undoAdvice(BackupJob.Part part) {
+    return host.imports()
+        .read(VolumeId.parse(part.volume()))
+        .filter(mark -> mark.lineageNumber() > 0)
+        .map(mark -> ". A rollback to its last 'before-restore' snapshot undoes the restore")
+        .orElse("");
   }
 
   private static BackupException deleted(BackupName name) {

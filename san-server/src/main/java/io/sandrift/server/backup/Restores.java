@@ -2,11 +2,10 @@ package io.sandrift.server.backup;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.access.AccessList;
-import io.sandrift.server.iscsi.access.AccessRule;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
-import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Precondition;
@@ -49,6 +48,15 @@ public final class Restores {
   public record Begun(
       BackupJob job, BackupRoot backup, List<String> warnings, @Nullable SnapshotName before) {}
 
+  /**
+   * The backup that a user asks for.
+   *
+   * @param volume the name or the id of the volume that was backed up
+   * @param backup the id; empty for the newest
+   * @param acceptsLoss whether the newest may be one that follows a loss of data
+   */
+  public record Source(String volume, String backup, boolean acceptsLoss) {}
+
   /** A standby's last state, and the backup that the volume equals. */
   public record Promoted(Standby last, Standby.Applied backup, List<String> warnings) {}
 
@@ -79,18 +87,18 @@ public final class Restores {
   /**
    * Restores a backup into a new volume or one whose restore didn't finish, or makes a standby.
    *
-   * @param backup the id; empty for the newest
    * @param as the new volume's name; null for the original's
    */
-  public Begun begin(BackupJob.Order order, String source, String backup, @Nullable VolumeName as) {
+  public Begun begin(BackupJob.Order order, Source source, @Nullable VolumeName as) {
     List<String> warnings = new ArrayList<>();
-    BackupRoot root = choose(order, source, backup, warnings);
+    BackupIndex index = index(order.target());
+    BackupRoot root = choose(order, index, source, warnings);
     BackupName name = root.name();
     // A renamed volume doesn't come back under its old name unasked.
     String ownName =
         host.findVolume(name.volume())
             .map(volume -> volume.name().value())
-            .filter(source::equals)
+            .filter(source.volume()::equals)
             .orElse(root.volumeName());
     VolumeSpec original =
         VolumeProperties.read(as == null ? new VolumeName(ownName) : as, root.properties());
@@ -112,13 +120,17 @@ public final class Restores {
     }
     // The mark and the access list come first, so that no host finds the volume open and empty.
     host.imports().update(id, earlier -> Optional.of(mark(job, spec.name(), root)));
-    AccessList access = access(root, spec.name(), warnings);
+    BackupRoot newest = index.newest(index.namesOf(name.volume())).orElse(root);
+    AccessList access = RestoredAccess.of(root, newest, spec.name(), warnings);
     host.access().change(id, earlier -> access);
     if (existing.isEmpty()) {
       create(id, spec);
     }
     if (order.kind() == BackupJob.Kind.FOLLOW) {
-      Standby standby = new Standby(id, order.target(), name.volume(), job.id());
+      host.access().startInheriting(id);
+      Standby standby =
+          new Standby(id, order.target(), name.volume(), job.id())
+              .inheriting(new Standby.Inherited(root.sequence(), RestoredAccess.rulesOf(access)));
       // A volume that follows again was promoted as a drill, which must not bind its group.
       for (Standby partner : group(standby).partners()) {
         tables.changeStandby(partner.volume().toString(), Standby::withoutAgreement);
@@ -136,10 +148,12 @@ public final class Restores {
    *
    * @param vacate throws if hosts have the volume
    */
-  public Begun beginInto(
-      BackupJob.Order order, String source, String backup, Volume volume, Runnable vacate) {
+  public Begun beginInto(BackupJob.Order order, Source source, Volume volume, Runnable vacate) {
     List<String> warnings = new ArrayList<>();
-    BackupRoot root = choose(order, source, backup, warnings);
+    BackupRoot root = choose(order, index(order.target()), source, warnings);
+    if (!order.skipsDamage()) {
+      requireUndamaged(order.target(), root);
+    }
     requireIdle(volume);
     BackupJob job = BackupJob.queued(order, List.of(BackupJob.Part.of(volume, root.name())));
     if (tables.status(order.target(), volume.id().toString()).hasLoss(host.countedLosses(volume))) {
@@ -159,11 +173,27 @@ public final class Restores {
     return new Begun(job, root, warnings, before.orElse(null));
   }
 
+  /** A restore stops at the first bad piece, and would leave the volume half overwritten. */
+  private void requireUndamaged(String target, BackupRoot root) {
+    BackupName name = root.name();
+    PieceRanges damage = tables.status(target, name.volume()).damageOf(name.id());
+    if (damage.hasAny()) {
+      throw BackupException.conflict(
+          "backup %s is damaged (%s), so the volume was left as it is; choose another backup with --backup, or say --skip-damaged to get zeros there. If the target was repaired, run 'sandrift backup verify %s %s' first"
+              .formatted(name.id(), damage.describe(root.sizeBytes()), target, name.volume()));
+    }
+  }
+
+  private BackupIndex index(String targetName) {
+    BackupTarget target = targets.get(targetName);
+    return new BackupIndex(targets.open(target), tables.ledger(target).read());
+  }
+
   private BackupRoot choose(
-      BackupJob.Order order, String source, String backup, List<String> warnings) {
+      BackupJob.Order order, BackupIndex index, Source wanted, List<String> warnings) {
     BackupTarget target = targets.get(order.target());
-    Repository repository = targets.open(target);
-    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
+    String source = wanted.volume();
+    String backup = wanted.backup();
     BackupName found = new BackupName(source, backup);
     // Restoring all volumes by their ids must not list the whole target for each.
     if (!source.matches("[0-9a-f-]{36}") || !index.namesOf(source).contains(found)) {
@@ -179,9 +209,12 @@ public final class Restores {
               .orElse(found);
     }
     BackupRoot root =
-        repository
+        index
             .root(found)
             .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
+    if (root.followsLoss() && backup.isEmpty() && !wanted.acceptsLoss()) {
+      throw BackupException.conflict(lossRefusal(root));
+    }
     lossWarning(root).ifPresent(warnings::add);
     if (!index.isComplete(root)) {
       warnings.add("backup " + root.name().id() + " lacks other volumes of its group");
@@ -192,16 +225,15 @@ public final class Restores {
   }
 
   /** What restoring all of a target's volumes with these labels would do. */
-  public List<RestorePlan.Step> plan(String targetName, LabelSelector labels) {
-    BackupTarget target = targets.get(targetName);
-    BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read());
+  public List<RestorePlan.Step> plan(String targetName, LabelSelector labels, boolean acceptsLoss) {
+    BackupIndex index = index(targetName);
     host.catalogCache().catchUp();
     List<RestorePlan.Local> here =
         host.catalogCache().volumes().stream()
             .filter(volume -> !volume.isDeleted())
             .map(volume -> local(targetName, volume))
             .toList();
-    return RestorePlan.of(RestoreChoice.all(index), here, labels);
+    return RestorePlan.of(RestoreChoice.all(index, acceptsLoss), here, labels);
   }
 
   private RestorePlan.Local local(String target, Volume volume) {
@@ -234,6 +266,11 @@ public final class Restores {
                     + (its.beforeLoss().equals(CreateBackupTask.NO_INTACT_BACKUP)
                         ? ""
                         : "; for the last one before the loss, say --backup " + its.beforeLoss()));
+  }
+
+  /** Why a backup that follows a loss of data isn't taken by default. */
+  static String lossRefusal(BackupRoot root) {
+    return lossWarning(root).orElseThrow() + "; to use it all the same, say --accept-loss";
   }
 
   private static Optional<BackupRoot> newestIntact(List<BackupRoot> backups) {
@@ -304,25 +341,6 @@ public final class Restores {
   }
 
   /**
-   * A copy under another name starts closed, as a clone does. So does a volume that needed CHAP.
-   */
-  private static AccessList access(BackupRoot root, VolumeName name, List<String> warnings) {
-    if (!root.volumeName().equals(name.value()) || root.access().chap()) {
-      warnings.add(
-          (root.access().chap()
-                  ? "backups have no CHAP secrets"
-                  : "the volume has another name than the original")
-              + ", so its access list starts empty; see 'sandrift access --help'");
-      return AccessList.CLOSED;
-    }
-    AccessList list = AccessList.CLOSED.opened(root.access().open());
-    for (BackupRoot.Rule rule : root.access().rules()) {
-      list = list.with(new AccessRule(rule.allow(), rule.initiator(), rule.network()));
-    }
-    return list;
-  }
-
-  /**
    * Queues a job if the target has a newer backup than a standby volume, and returns the one that
    * runs.
    */
@@ -342,6 +360,10 @@ public final class Restores {
         index.names().stream().filter(name -> name.volume().equals(standby.source())).toList();
     List<BackupRoot> backups = index.counted(index.readable(names));
     BackupRoot newest = backups.stream().max(BackupRoot.BY_DESCENT).orElse(null);
+    // The access rules count even if the standby doesn't take that backup's data.
+    index
+        .newest(names)
+        .ifPresent(root -> new StandbyAccess(host, tables).follow(volume, standby, root));
     String behind =
         backups.size() < names.size()
                 && backups.stream()
@@ -426,11 +448,7 @@ public final class Restores {
     }
     try (Worker looking = new Worker("backup-promotion")) {
       return looking
-          .submit(
-              () -> {
-                BackupTarget target = targets.get(own.target());
-                return new BackupIndex(targets.open(target), tables.ledger(target).read());
-              })
+          .submit(() -> index(own.target()))
           .orTimeout(POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .thenApply(
               index ->

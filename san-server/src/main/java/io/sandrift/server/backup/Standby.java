@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param earlier the backups before the applied one that its {@link StandbyGroup} may need, oldest
  *     first
  * @param agreed the backup with which a volume of its group was promoted; empty for none
+ * @param inherited null if a version before 0.9 wrote the record
  */
 public record Standby(
     VolumeId volume,
@@ -35,12 +36,13 @@ public record Standby(
     @Nullable Failure failure,
     @Nullable String behind,
     List<Applied> earlier,
-    String agreed) {
+    String agreed,
+    @Nullable Inherited inherited) {
 
   /** Begins the message of a failure that is retried without a pause. */
   static final String UNREADABLE = "the target can't be read: ";
 
-  /** Version 0.3 stores neither of the last two. */
+  /** Version 0.3 stores neither {@code earlier} nor {@code agreed}. */
   public Standby {
     earlier = Objects.requireNonNullElse(earlier, List.of());
     agreed = Objects.requireNonNullElse(agreed, "");
@@ -48,8 +50,15 @@ public record Standby(
 
   /** One that has no backup yet. */
   Standby(VolumeId volume, String target, String source, String job) {
-    this(volume, target, source, null, job, false, null, null, List.of(), "");
+    this(volume, target, source, null, job, false, null, null, List.of(), "", null);
   }
+
+  /**
+   * The access rules that it has last taken from its source.
+   *
+   * @param sequence that of the backup which had them
+   */
+  public record Inherited(long sequence, List<BackupRoot.Rule> rules) {}
 
   /**
    * A backup, and the local snapshot that equals it.
@@ -109,7 +118,8 @@ public record Standby(
 
   Standby withLagReason(@Nullable String reason) {
     return new Standby(
-        volume, target, source, applied, job, promoting, failure, reason, earlier, agreed);
+        volume, target, source, applied, job, promoting, failure, reason, earlier, agreed,
+        inherited);
   }
 
   Standby withApplied(Applied backup) {
@@ -121,12 +131,13 @@ public record Standby(
             .filter(its -> !backup.group().isEmpty())
             .filter(its -> its.losses() == backup.losses() && !its.backup().equals(backup.backup()))
             .toList();
-    return new Standby(volume, target, source, backup, job, false, null, behind, kept, agreed);
+    return new Standby(
+        volume, target, source, backup, job, false, null, behind, kept, agreed, inherited);
   }
 
   Standby keeping(List<Applied> kept) {
     return new Standby(
-        volume, target, source, applied, job, promoting, failure, behind, kept, agreed);
+        volume, target, source, applied, job, promoting, failure, behind, kept, agreed, inherited);
   }
 
   /** An earlier agreement stands while its backup is held. */
@@ -138,27 +149,36 @@ public record Standby(
     return held(agreed).isPresent()
         ? this
         : new Standby(
-            volume, target, source, applied, job, promoting, failure, behind, kept, backup);
+            volume, target, source, applied, job, promoting, failure, behind, kept, backup,
+            inherited);
   }
 
   Standby withoutAgreement() {
     return promoting
         ? this
-        : new Standby(volume, target, source, applied, job, false, failure, behind, earlier, "");
+        : new Standby(
+            volume, target, source, applied, job, false, failure, behind, earlier, "", inherited);
   }
 
   Standby failed(@Nullable Failure latest) {
     return new Standby(
-        volume, target, source, applied, job, promoting, latest, behind, earlier, agreed);
+        volume, target, source, applied, job, promoting, latest, behind, earlier, agreed,
+        inherited);
+  }
+
+  Standby inheriting(Inherited rules) {
+    return new Standby(
+        volume, target, source, applied, job, promoting, failure, behind, earlier, agreed, rules);
   }
 
   Standby beingPromoted() {
     return new Standby(
-        volume, target, source, applied, job, true, failure, behind, earlier, agreed);
+        volume, target, source, applied, job, true, failure, behind, earlier, agreed, inherited);
   }
 
   Standby writtenBy(String next) {
     return new Standby(
-        volume, target, source, applied, next, promoting, failure, behind, earlier, agreed);
+        volume, target, source, applied, next, promoting, failure, behind, earlier, agreed,
+        inherited);
   }
 }

@@ -12,84 +12,126 @@ import io.sandrift.volume.backup.transfer.RequestWindow;
 import io.sandrift.volume.backup.transfer.TransferControl;
 import io.sandrift.volume.backup.transfer.Verification;
 import java.time.Instant;
+import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the target really has the pieces of a backup that was just uploaded, and uploads
- * damaged ones again. Used by one thread; blocks.
+ * Checks that the target really has the pieces of a backup that was just uploaded, including those
+ * that it shares with earlier backups, and uploads lost or damaged ones again. Used by one thread;
+ * blocks.
  */
-record UploadCheck(Repository repository, TransferControl supervisor, Executor threads) {
+record UploadCheck(
+    Repository repository, PieceDevice snapshot, TransferControl supervisor, Executor threads) {
+
+  /** A bucket charges for each request, so a backup looks for about this many pieces there. */
+  private static final int BUCKET_SAMPLE = 1024;
+
+  /** Selects a different random sample of a backup's pieces each time; all of a small backup. */
+  static Predicate<ObjectId> bucketSample(long pieces) {
+    long stride = Math.max(1, (pieces + BUCKET_SAMPLE - 1) / BUCKET_SAMPLE);
+    long chosen = ThreadLocalRandom.current().nextLong(stride);
+    return object -> HexFormat.fromHexDigitsToLong(object.hash(), 0, 12) % stride == chosen;
+  }
 
   /**
-   * Looks for each object that the base lacks. Another share may have been mounted for a moment, or
-   * the share may have lost acknowledged writes.
+   * Reads a tree's index pages, and looks for its pieces. If one is missing, it looks for all, and
+   * sends the missing ones again. That also repairs the earlier backups that share them.
    *
-   * @param forget makes the job send everything again that the target lacks
+   * @param sample the pieces to look for first
+   * @param lockedUntil until when the earlier backups are locked; the epoch if they aren't
+   * @return whether any piece was missing
+   * @throws BackupDamageException if the tree can't be completed, and must be built anew
    */
-  void requirePresent(@Nullable ObjectId top, @Nullable BackupRoot base, Runnable forget) {
-    try (RequestWindow window = new RequestWindow(threads)) {
+  boolean complete(@Nullable ObjectId top, Predicate<ObjectId> sample, Instant lockedUntil) {
+    if (missing(top, sample).isEmpty()) {
+      return false;
+    }
+    BitSet missing = missing(top, any -> true);
+    resend(top, piece -> missing.get(Math.toIntExact(piece)), lockedUntil);
+    if (!missing(top, any -> true).isEmpty()) {
+      throw BackupException.conflict(
+          "the target loses pieces that it has just stored; check its disks or its share");
+    }
+    return true;
+  }
+
+  private BitSet missing(@Nullable ObjectId top, Predicate<ObjectId> among) {
+    BitSet missing = new BitSet();
+    try (RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       TreeWalk.differences(
           repository,
           top,
-          base == null ? null : base.top(),
+          null,
           0,
           (piece, object) -> {
-            if (object != null) {
+            if (object != null && among.test(object)) {
               window.submit(
-                  () -> {
-                    if (!repository.has(object)) {
-                      throw new RetryJobException(
-                          "the backup begins again, because the target has lost " + object.name());
-                    }
-                  });
+                  () -> isMissing(object), isLost -> missing.set(Math.toIntExact(piece), isLost));
             }
           });
       window.drain();
-    } catch (BackupDamageException | RetryJobException e) {
-      forget.run();
-      throw new RetryJobException(String.valueOf(e.getMessage()), e);
+    }
+    return missing;
+  }
+
+  /** In an immutable bucket, a piece that seems deleted may still have a readable version. */
+  private boolean isMissing(ObjectId piece) {
+    try {
+      if (!repository.has(piece)) {
+        repository.readPiece(piece);
+      }
+      return false;
+    } catch (BackupDamageException e) {
+      return true;
     }
   }
 
   /** Reads a whole backup, and sends its damaged pieces again under their names. */
-  void repair(BackupRoot backup, PieceDevice snapshot) {
+  void repair(BackupRoot backup) {
     Instant lockedUntil = repository.lockedUntil(backup.name());
     List<BackupName> only = List.of(backup.name());
     PieceRanges damaged =
         new Verification(repository, supervisor, threads)
             .run(only, () -> only, read -> {})
             .getOrDefault(backup.name(), PieceRanges.NONE);
+    try {
+      resend(damaged.hasAny() ? backup.top() : null, damaged::contains, lockedUntil);
+    } catch (BackupDamageException e) {
+      throw BackupException.conflict(
+          "the backup uses an object that the target has lost; repeat it (" + e.getMessage() + ")");
+    }
+  }
+
+  private void resend(@Nullable ObjectId top, LongPredicate pieces, Instant lockedUntil) {
     try (RequestWindow window = new RequestWindow(threads)) {
       TreeWalk.differences(
           repository,
-          damaged.hasAny() ? backup.top() : null,
+          top,
           null,
           0,
           (piece, object) -> {
-            if (object != null && damaged.contains(piece)) {
+            if (object != null && pieces.test(piece)) {
               supervisor.throttle();
-              window.submit(
-                  () -> {
-                    byte[] content = snapshot.read(piece);
-                    if (!repository.hash(content).equals(object.hash())) {
-                      throw BackupException.conflict(
-                          "a piece that the target has lost differs in the volume; repeat the backup");
-                    }
-                    supervisor.written(repository.write(object, content));
-                    if (lockedUntil.isAfter(Instant.EPOCH)) {
-                      repository.lockSent(object, lockedUntil);
-                    }
-                  });
+              window.submit(() -> send(snapshot.read(piece), object, lockedUntil));
             }
           });
       window.drain();
-    } catch (BackupDamageException e) {
-      throw BackupException.conflict(
-          "the backup used an index page that the target has lost; repeat it ("
-              + e.getMessage()
-              + ")");
+    }
+  }
+
+  private void send(byte[] content, ObjectId object, Instant lockedUntil) {
+    if (!repository.hash(content).equals(object.hash())) {
+      throw new BackupDamageException(object.name(), "is lost, and the volume has other data");
+    }
+    supervisor.written(repository.write(object, content));
+    if (lockedUntil.isAfter(Instant.EPOCH)) {
+      repository.lockSent(object, lockedUntil);
     }
   }
 }

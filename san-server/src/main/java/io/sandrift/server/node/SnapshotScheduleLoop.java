@@ -8,12 +8,15 @@ import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.schedule.ConsistencyGroup;
 import io.sandrift.volume.schedule.ScheduleRunner;
 import io.sandrift.volume.schedule.Schedules;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs the snapshot schedules. Only the cluster's first server ({@link Membership#isFirst}) takes
@@ -31,6 +34,7 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
   private final Snapshots snapshots;
   private final SnapshotSpaceCheck room;
   private final ImportMarks imports;
+  private final CatalogCache catalog;
   private final ScheduleRunner runner;
   private final Schedules schedules;
   private final Worker threads;
@@ -40,6 +44,7 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
     this.threads = new Worker("schedules", THREADS);
     this.room = room;
     this.imports = volumes.access().imports();
+    this.catalog = volumes.catalogCache();
     this.self = storage.self();
     this.membership = cluster.membership();
     this.snapshots = volumes.upkeep().snapshots();
@@ -60,12 +65,23 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
   }
 
   @Override
-  public void take(SnapshotName name, String schedule) {
+  public void take(List<SnapshotName> names, String schedule) {
     snapshots.take(
-        List.of(name),
+        names,
         schedule,
         room::require,
-        volume -> MarkRules.requireSnapshotAllowed(name, imports.read(volume.id())));
+        volume ->
+            MarkRules.requireSnapshotAllowed(
+                new SnapshotName(volume.name(), names.get(0).name()), imports.read(volume.id())));
+  }
+
+  /** A volume that is being imported, restored or copied must not hold up the rest of its group. */
+  @Override
+  public Optional<ConsistencyGroup> groupOf(VolumeId volume) {
+    return catalog
+        .volume(volume)
+        .filter(its -> !its.isBeingCopied() && imports.cached(volume).isEmpty())
+        .flatMap(its -> ConsistencyGroup.of(its.labels()));
   }
 
   @Override

@@ -1,17 +1,24 @@
 package io.sandrift.server.backup;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.TimeOfDay;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BackupCoverageTest {
@@ -30,7 +37,7 @@ class BackupCoverageTest {
         status,
         List.of(
             new BackupSchedule(
-                "nas", BackupSchedule.Scope.CLASS, "default", rules, null, 0, NINE, false)));
+                "nas", BackupSchedule.Scope.CLASS, "default", rules, null, 0, NINE, false, false)));
   }
 
   private static Instant minutes(int later) {
@@ -41,6 +48,59 @@ class BackupCoverageTest {
   void aBackupIsDueOnceInEachPeriod() {
     assertThat(every("1h", MADE).isBackupDue(minutes(59))).isFalse();
     assertThat(every("1h", MADE).isBackupDue(minutes(60))).isTrue();
+  }
+
+  @Test
+  void aScheduleThatNamesNoVerificationVerifiesWeekly() {
+    BackupCoverage verified =
+        every("1h", MADE.with(new BackupStatus.Verified(NINE, Map.of(), Map.of(), null)));
+
+    assertThat(verified.isVerificationDue(minutes(7 * 24 * 60 - 1))).isFalse();
+    assertThat(verified.isVerificationDue(minutes(7 * 24 * 60))).isTrue();
+  }
+
+  @Test
+  void aScheduleOfAnEarlierVersionIsVerified() throws IOException {
+    ObjectNode stored = Json.MAPPER.valueToTree(saved(1, 0, false));
+    stored.remove("skipsVerification");
+
+    assertThat(Json.read(Json.bytes(stored), BackupSchedule.class).verification())
+        .contains(Interval.parse("1w"));
+  }
+
+  @Test
+  void theDisksOfAGuestAreOneJobAndSoAreTheVolumesOfAConsistencyGroup() {
+    List<BackupCoverage> all =
+        List.of(
+            labelled("a", Map.of("proxmox/guest", "100")),
+            labelled("b", Map.of("proxmox/guest", "101")),
+            labelled("c", Map.of("proxmox/name", "vm-100-disk-1")),
+            labelled("d", Map.of("consistency-group", "shop")),
+            labelled("e", Map.of("consistency-group", "shop", "proxmox/guest", "101")),
+            labelled("f", Map.of()),
+            labelled("g", Map.of()));
+
+    assertThat(BackupCoverage.groups(all))
+        .map(group -> group.stream().map(its -> its.volume().name().value()).collect(joining()))
+        .containsExactly("ac", "b", "de", "f", "g");
+  }
+
+  @Test
+  void aGroupThatIsTooLargeForOneJobIsSplit() {
+    List<BackupCoverage> all =
+        IntStream.range(0, 65)
+            .mapToObj(n -> labelled("v" + n, Map.of("consistency-group", "shop")))
+            .toList();
+
+    assertThat(BackupCoverage.groups(all)).map(List::size).containsExactly(64, 1);
+  }
+
+  private static BackupCoverage labelled(String name, Map<String, String> labels) {
+    VolumeSpec spec =
+        new VolumeSpec(new VolumeName(name), DB.fixed(), DB.spec().live(), new Labels(labels));
+    Volume volume = new Volume(VolumeId.random(), spec, Instant.EPOCH, 0);
+    return new BackupCoverage(
+        volume, BackupStatus.empty("nas", volume.id().toString()), List.of(saved(1, 0, false)));
   }
 
   @Test
@@ -104,6 +164,14 @@ class BackupCoverageTest {
     List<RetentionRule> rules =
         List.of(new RetentionRule(Interval.parse("1h"), keep, TimeOfDay.MIDNIGHT_UTC));
     return new BackupSchedule(
-        "nas", BackupSchedule.Scope.CLASS, "default", rules, null, 0, minutes(minute), prunes);
+        "nas",
+        BackupSchedule.Scope.CLASS,
+        "default",
+        rules,
+        null,
+        0,
+        minutes(minute),
+        prunes,
+        false);
   }
 }

@@ -103,6 +103,6 @@ class BackupLimitsTest {
                 days -> new RetentionRule(Interval.parse(days + "d"), RetentionRule.MAX_KEPT, null))
             .toList();
     return new BackupSchedule(
-        TARGET, BackupSchedule.Scope.VOLUME, VOLUME, rules, null, 0, NOW, false);
+        TARGET, BackupSchedule.Scope.VOLUME, VOLUME, rules, null, 0, NOW, false, false);
   }
 }

@@ -32,6 +32,8 @@ class RestoreChoiceTest {
   private Repository repository;
   private int jobs;
   private boolean isEarlierVersion;
+  private boolean acceptsLoss;
+  private boolean isScheduled;
   private String beforeLoss = "";
 
   @BeforeEach
@@ -68,7 +70,7 @@ class RestoreChoiceTest {
             1,
             0,
             1000 - jobs,
-            false,
+            isScheduled,
             512,
             Json.MAPPER.createObjectNode(),
             BackupRoot.Access.CLOSED,
@@ -91,7 +93,7 @@ class RestoreChoiceTest {
   }
 
   private List<RestorePlan.Step> plan() {
-    return RestorePlan.of(RestoreChoice.all(index()), List.of(), LabelSelector.ALL);
+    return RestorePlan.of(RestoreChoice.all(index(), acceptsLoss), List.of(), LabelSelector.ALL);
   }
 
   private RestorePlan.Step step(String volume) {
@@ -117,16 +119,17 @@ class RestoreChoiceTest {
   }
 
   @Test
-  void aLaterBackupOfOneVolumeNamesTheCommonOne() {
+  void aLaterBackupOfOneVolumeIsUnclearAndNamesTheCommonOne() {
     String common = backUpBoth();
     BackupRoot later = write(job(A), A, "db", "");
 
     assertThat(step(A).backup().name()).isEqualTo(later.name());
+    assertThat(plan()).extracting(RestorePlan.Step::state).containsOnly(UNCLEAR);
     assertThat(plan()).hasSize(2).allMatch(it -> it.detail().contains("--backup " + common));
   }
 
   @Test
-  void halfAGroupOfTheEarlierVersionIsRestoredWithARemark() {
+  void halfAGroupOfTheEarlierVersionNamesTheCommonBackup() {
     isEarlierVersion = true;
     String common = backUpBoth();
     BackupRoot half = write(job(A, B), A, "db", "");
@@ -193,11 +196,41 @@ class RestoreChoiceTest {
   }
 
   @Test
-  void aBackupAfterALossNamesTheOneBefore() {
+  void aBackupAfterALossIsUnclearAndNamesTheOneBefore() {
     beforeLoss = "whole";
     write(job(A), A, "db", "");
 
-    assertThat(step(A).detail()).contains("--backup whole");
+    assertThat(step(A).state()).isEqualTo(UNCLEAR);
+    assertThat(step(A).detail()).contains("--backup whole", "--accept-loss");
+  }
+
+  @Test
+  void aBackupAfterALossIsRestoredWithConsent() {
+    beforeLoss = "whole";
+    acceptsLoss = true;
+    write(job(A), A, "db", "");
+
+    assertThat(step(A).state()).isEqualTo(MISSING);
+  }
+
+  @Test
+  void aLossInOneVolumeHoldsBackItsGroup() {
+    BackupJob job = job(A, B);
+    write(job, A, "db", "");
+    beforeLoss = "whole";
+    write(job, B, "log", "");
+
+    assertThat(step(A).state()).isEqualTo(UNCLEAR);
+    assertThat(step(A).detail()).contains("'log'", "--backup whole");
+  }
+
+  @Test
+  void aVolumeThatHasLeftItsGroupDoesNotHoldBackTheOthers() {
+    isScheduled = true;
+    backUpBoth();
+    write(job(A), A, "db", "");
+
+    assertThat(plan()).extracting(RestorePlan.Step::state).containsExactly(MISSING, MISSING);
   }
 
   @Test

@@ -18,13 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs the snapshot schedules: takes the snapshots that are due, and deletes those that have
- * expired. Safe for all threads.
+ * expired. The volumes of a {@link ConsistencyGroup} whose schedules have the same times get their
+ * snapshots at the same instant. Safe for all threads.
  *
  * <p>The runner keeps no state. Any server may continue where another has died, and two may run at
  * once: both give a snapshot the same name, and the lineage accepts each name only once.
@@ -33,7 +36,8 @@ public final class ScheduleRunner {
 
   /** The server's operations that the runner uses; they may block. */
   public interface Actions {
-    void take(SnapshotName name, String schedule);
+    /** Takes all of the snapshots at the same instant, or none. */
+    void take(List<SnapshotName> names, String schedule);
 
     void delete(SnapshotName name);
 
@@ -44,6 +48,9 @@ public final class ScheduleRunner {
     default boolean isPaused(VolumeId volume) {
       return false;
     }
+
+    /** The group with which the volume can be captured now; empty for none. Must not block. */
+    Optional<ConsistencyGroup> groupOf(VolumeId volume);
   }
 
   private static final Logger log = LoggerFactory.getLogger(ScheduleRunner.class);
@@ -54,8 +61,11 @@ public final class ScheduleRunner {
   private final Actions actions;
   private final CheckedClock clock;
 
-  /** A lineage allows only one snapshot operation at a time, so it has one task at a time. */
-  private final Set<VolumeId> busyLineages = ConcurrentHashMap.newKeySet();
+  /**
+   * The consistency groups and lineages that have a task. A group's snapshots are taken once, and a
+   * lineage allows only one snapshot operation at a time.
+   */
+  private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
   public ScheduleRunner(
       Schedules schedules,
@@ -70,29 +80,38 @@ public final class ScheduleRunner {
     this.clock = clock;
   }
 
-  /** Gives the workers a task for each lineage in which something is due. Doesn't block. */
+  /**
+   * Gives the workers a task for each group or lineage in which something is due. Doesn't block.
+   */
   public void dispatch(Executor workers) {
     Instant now = clock.instant();
-    Map<VolumeId, List<VolumeSchedules>> due =
+    Map<String, List<VolumeSchedules>> due =
         schedules.known().stream()
             .filter(timetable -> timetable.schedules().stream().anyMatch(each -> each.isDue(now)))
             .filter(timetable -> !actions.isPaused(timetable.volume()))
-            .collect(Collectors.groupingBy(VolumeSchedules::lineage));
+            .collect(Collectors.groupingBy(this::taskOf));
     due.forEach(
-        (lineage, timetables) -> {
-          if (busyLineages.add(lineage)) {
-            workers.execute(() -> runLineage(lineage, timetables));
+        (task, timetables) -> {
+          if (busy.add(task)) {
+            workers.execute(() -> runTask(task, timetables));
           }
         });
   }
 
-  private void runLineage(VolumeId lineage, List<VolumeSchedules> timetables) {
+  private String taskOf(VolumeSchedules timetable) {
+    return actions
+        .groupOf(timetable.volume())
+        .map(ConsistencyGroup::label)
+        .orElse(timetable.lineage().toString());
+  }
+
+  private void runTask(String task, List<VolumeSchedules> timetables) {
     try {
       timetables.forEach(this::runVolume);
     } catch (CatalogException e) {
       log.debug("Schedules wait for ZooKeeper: {}", e.getMessage());
     } finally {
-      busyLineages.remove(lineage);
+      busy.remove(task);
     }
   }
 
@@ -121,7 +140,7 @@ public final class ScheduleRunner {
       prune(volume, schedule.every());
       if (lineages.read(volume.lineage()).snapshotsOf(volume.id()).stream()
           .noneMatch(snapshot -> schedule.hasTakenEarlier(snapshot, begun))) {
-        take(volume, schedule, schedule.snapshotName(begun));
+        take(volume, schedule, begun);
       }
       prune(volume, schedule.every());
       if (!schedule.lastError().isEmpty()) {
@@ -141,15 +160,47 @@ public final class ScheduleRunner {
     }
   }
 
-  private void take(Volume volume, Schedule schedule, String name) {
+  private void take(Volume volume, Schedule schedule, Instant now) {
+    String name = schedule.snapshotName(now);
+    List<SnapshotName> names =
+        Stream.concat(Stream.of(volume), partners(volume, schedule, now))
+            .map(each -> new SnapshotName(each.name(), name))
+            .toList();
     try {
-      actions.take(new SnapshotName(volume.name(), name), schedule.every().toString());
+      actions.take(names, schedule.every().toString());
     } catch (LineageException e) {
       Optional<SnapshotPoint> there = lineages.read(volume.lineage()).snapshot(volume.id(), name);
       if (there.filter(schedule::hasTaken).isEmpty()) {
         throw e;
       }
     }
+  }
+
+  /** The other volumes of a volume's group that wait for the same snapshot. */
+  private Stream<Volume> partners(Volume volume, Schedule schedule, Instant now) {
+    Optional<ConsistencyGroup> group = actions.groupOf(volume.id());
+    if (group.isEmpty()) {
+      return Stream.empty();
+    }
+    // Schedules that have failed together are retried a moment apart.
+    Predicate<Schedule> waits =
+        its -> its.hasTimesOf(schedule) && (its.isDue(now) || !its.lastError().isEmpty());
+    Predicate<SnapshotPoint> isTaken =
+        its -> its.name().equals(schedule.snapshotName(now)) || schedule.hasTakenEarlier(its, now);
+    return schedules.known().stream()
+        .filter(its -> !its.volume().equals(volume.id()) && !actions.isPaused(its.volume()))
+        .filter(its -> actions.groupOf(its.volume()).equals(group))
+        .filter(its -> its.schedules().stream().anyMatch(waits))
+        .flatMap(
+            its ->
+                catalog
+                    .findByKey(its.name())
+                    .filter(found -> found.id().equals(its.volume()))
+                    .stream())
+        .filter(other -> !other.isDeleted())
+        .filter(
+            other ->
+                lineages.read(other.lineage()).snapshotsOf(other.id()).stream().noneMatch(isTaken));
   }
 
   /** Prunes by the schedule's current settings, because a user may have asked to keep more. */

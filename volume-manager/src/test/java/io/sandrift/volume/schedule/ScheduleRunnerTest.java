@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,8 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
 
   private static final Interval HOURLY = Interval.parse("1h");
 
+  private final List<VolumeId> grouped = new ArrayList<>();
+  private final List<List<String>> cuts = new ArrayList<>();
   private String held = "";
   private Optional<String> doubt = Optional.empty();
   private boolean isPaused;
@@ -41,6 +44,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   void scheduleAVolume() {
     now = at("09:30");
     beforeNextCut = () -> {};
+    cuts.clear();
     lineages = new Lineages(zookeeper, () -> now);
     db = placed("db");
     schedules = new Schedules(zookeeper);
@@ -91,6 +95,24 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     isPaused = false;
     runAt("10:01");
     assertThat(snapshots()).containsExactly(auto("1000"));
+  }
+
+  @Test
+  void aGroupsSchedulesWithTheSameTimesShareOneInstant() {
+    grouped.addAll(List.of(db.id(), scheduled("log", "1h"), scheduled("daily", "1d")));
+    scheduled("other", "1h");
+
+    runAt("09:30");
+
+    assertThat(cuts)
+        .containsExactlyInAnyOrder(List.of("db", "log"), List.of("daily"), List.of("other"));
+  }
+
+  private VolumeId scheduled(String name, String every) {
+    Volume volume = placed(name);
+    Schedule schedule = Schedule.starting(Interval.parse(every), TimeOfDay.MIDNIGHT_UTC, 2, now);
+    schedules.change(volume, timetable -> timetable.replaced(List.of(schedule)));
+    return volume.id();
   }
 
   @Test
@@ -211,12 +233,22 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     assertThat(schedules.all()).isEmpty();
   }
 
+  private void take(SnapshotName name, String schedule) {
+    take(List.of(name), schedule);
+  }
+
   @Override
-  public void take(SnapshotName name, String schedule) {
+  public Optional<ConsistencyGroup> groupOf(VolumeId volume) {
+    return Optional.of(new ConsistencyGroup("guest")).filter(any -> grouped.contains(volume));
+  }
+
+  @Override
+  public void take(List<SnapshotName> names, String schedule) {
     Runnable before = beforeNextCut;
     beforeNextCut = () -> {};
     before.run();
-    lineages.finish(lineages.begin(List.of(name), schedule, any -> {}), Labels.NONE);
+    lineages.finish(lineages.begin(names, schedule, any -> {}), Labels.NONE);
+    cuts.add(names.stream().map(name -> name.volume().value()).sorted().toList());
   }
 
   @Override
@@ -282,7 +314,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     await()
         .pollInterval(Duration.ofMillis(2))
         .atMost(Duration.ofSeconds(30))
-        .until(() -> schedules.known().equals(schedules.all()));
+        .until(() -> Set.copyOf(schedules.known()).equals(Set.copyOf(schedules.all())));
   }
 
   private List<String> snapshots() {

@@ -33,7 +33,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +95,7 @@ final class BackupViews {
         schedule.target(),
         scope,
         schedule.rules().stream().map(BackupViews::rule).toList(),
-        Objects.toString(schedule.verifyEvery(), null),
+        schedule.verification().map(Object::toString).orElse(null),
         schedule.bytesPerSecond(),
         null);
   }

@@ -25,7 +25,6 @@ import io.sandrift.server.backup.Restores;
 import io.sandrift.volume.api.backups.BackupJobList;
 import io.sandrift.volume.api.backups.BackupJobView;
 import io.sandrift.volume.api.backups.BackupList;
-import io.sandrift.volume.api.backups.BackupScheduleView;
 import io.sandrift.volume.api.backups.BackupView;
 import io.sandrift.volume.api.backups.RestorePlanView;
 import io.sandrift.volume.backup.format.BackupDamageException;
@@ -242,7 +241,16 @@ public final class BackupsResource implements AdminResource {
 
   private void restore(Exchange exchange) {
     RequestBody body =
-        exchange.body("volume", "backup", "as", "into", "force", "standby", "skipDamaged", RATE);
+        exchange.body(
+            "volume",
+            "backup",
+            "as",
+            "into",
+            "force",
+            "standby",
+            "skipDamaged",
+            "acceptLoss",
+            RATE);
     boolean isStandby = body.bool("standby", false);
     boolean skipsDamage = body.bool("skipDamaged", false);
     if (isStandby && (skipsDamage || body.has("backup"))) {
@@ -258,18 +266,18 @@ public final class BackupsResource implements AdminResource {
             exchange,
             rate(body),
             skipsDamage);
-    String source = body.text("volume");
-    String backup = body.text("backup", "");
+    Restores.Source source =
+        new Restores.Source(
+            body.text("volume"), body.text("backup", ""), body.bool("acceptLoss", false));
     Volume into = body.has("into") ? volume(body.text("into")) : null;
     Restores.Begun begun =
         into == null
             ? backups
                 .restores()
-                .begin(
-                    order, source, backup, body.has("as") ? new VolumeName(body.text("as")) : null)
+                .begin(order, source, body.has("as") ? new VolumeName(body.text("as")) : null)
             : backups
                 .restores()
-                .beginInto(order, source, backup, into, () -> consumers.vacate(into, isForced));
+                .beginInto(order, source, into, () -> consumers.vacate(into, isForced));
     concerns(exchange, begun.job());
     BackupIndex.Entry from = new BackupIndex.Entry(begun.backup().name(), begun.backup());
     exchange.accepted(
@@ -284,7 +292,9 @@ public final class BackupsResource implements AdminResource {
   private void planRestores(Exchange exchange) {
     String target = exchange.path("target");
     List<RestorePlan.Step> steps =
-        backups.restores().plan(target, LabelRequests.selector(exchange));
+        backups
+            .restores()
+            .plan(target, LabelRequests.selector(exchange), exchange.flag("acceptLoss"));
     exchange.answer(
         new RestorePlanView(steps.stream().map(step -> views.step(target, step)).toList()));
   }
@@ -338,8 +348,11 @@ public final class BackupsResource implements AdminResource {
     }
     List<RetentionRule> rules = new ArrayList<>();
     body.raw("rules").forEach(rule -> rules.add(rule(rule)));
+    boolean skipsVerification = body.text("verifyEvery", "").equalsIgnoreCase("never");
     Interval verifyEvery =
-        body.has("verifyEvery") ? Interval.parse(body.text("verifyEvery")) : null;
+        body.has("verifyEvery") && !skipsVerification
+            ? Interval.parse(body.text("verifyEvery"))
+            : null;
     BackupSchedule schedule =
         new BackupSchedule(
             exchange.path("target"),
@@ -349,10 +362,13 @@ public final class BackupsResource implements AdminResource {
             verifyEvery,
             rate(body),
             clock.instant(),
-            body.bool("prune", false));
-    BackupScheduleView view = views.schedule(schedule);
+            body.bool("prune", false),
+            skipsVerification);
     exchange.answer(
-        backups.schedule(schedule).map(views::schedule).map(view::replacing).orElse(view));
+        backups
+            .schedule(schedule)
+            .map(old -> views.schedule(schedule.replacing(old)).replacing(views.schedule(old)))
+            .orElseGet(() -> views.schedule(schedule)));
   }
 
   private void acceptLoss(Exchange exchange) {

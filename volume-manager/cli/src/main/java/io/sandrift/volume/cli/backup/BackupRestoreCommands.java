@@ -26,7 +26,7 @@ final class BackupRestoreCommands {
 
   private BackupRestoreCommands() {}
 
-  /** The target, and the new volume's name. */
+  /** The options that a restore and a standby volume share. */
   static final class Source {
 
     @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
@@ -39,12 +39,20 @@ final class BackupRestoreCommands {
         description = "Name of the new volume, if not the original's.")
     private @Nullable VolumeName as;
 
+    @Option(
+        names = "--accept-loss",
+        description = "Also a backup that follows a loss of data. The volume is marked as damaged.")
+    private boolean acceptsLoss;
+
     String path() {
       return BackupMixin.target(target) + "/restores";
     }
 
     ObjectNode body(String volume) {
       ObjectNode body = BackupMixin.object().put("volume", volume);
+      if (acceptsLoss) {
+        body.put("acceptLoss", true);
+      }
       return as == null ? body : body.put("as", as.value());
     }
   }
@@ -120,7 +128,8 @@ final class BackupRestoreCommands {
       refuse(into != null && source.as != null, "give --as or --into, not both");
       refuse(isForced && into == null, "--force needs --into");
       if (isBulk) {
-        BulkRestore restores = new BulkRestore(shared, source.path(), String.join(",", labels));
+        BulkRestore restores =
+            new BulkRestore(shared, source.path(), String.join(",", labels), source.acceptsLoss);
         if (!isDryRun) {
           job.run(restores, BackupMixin.object().put("skipDamaged", skipsDamage));
         }

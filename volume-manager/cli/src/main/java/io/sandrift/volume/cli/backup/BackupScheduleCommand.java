@@ -42,12 +42,14 @@ import picocli.CommandLine.Parameters;
       "Back up a volume, a service class or all volumes with a label on a schedule.",
       "",
       "The first backup begins at once. A schedule for the same volumes and target keeps what you don't give. --every replaces all its rules, whose"
-          + " backups stay as long as those would keep them. A schedule deletes only scheduled backups, and never a volume's newest good one."
+          + " backups stay as long as those would keep them. A schedule deletes only scheduled backups, and never a volume's newest good one.",
+      "",
+      "The disks of a Proxmox guest, and volumes with the same label consistency-group, are backed up at the same instant."
     },
     subcommands = {BackupScheduleCommand.Listing.class, BackupScheduleCommand.Remove.class},
     footer = {
       "  sandrift backup schedule db --to offsite --every 1d --keep 30 --at 02:30 --time-zone Europe/Berlin",
-      "  sandrift backup schedule --service-class gold --to offsite --every 1h --keep 24 --every 1d --keep 30 --verify-every 1w",
+      "  sandrift backup schedule --service-class gold --to offsite --every 1h --keep 24 --every 1d --keep 30",
       "  sandrift backup schedule --label team=web --to nas --every 6h --keep 8"
     })
 final class BackupScheduleCommand implements Runnable {
@@ -94,7 +96,8 @@ final class BackupScheduleCommand implements Runnable {
   @Option(
       names = "--verify-every",
       paramLabel = "INTERVAL",
-      description = "How often all of a volume's backups are read, or never.")
+      description =
+          "How often all of a volume's backups are read; 1w for a new schedule. With 'never', damage may go unnoticed until a restore.")
   private @Nullable String verifyEvery;
 
   @Option(
@@ -124,11 +127,7 @@ final class BackupScheduleCommand implements Runnable {
     Optional.ofNullable(volume).ifPresent(name -> body.put("volume", name.value()));
     Optional.ofNullable(serviceClass).ifPresent(name -> body.put("serviceClass", name));
     Optional.ofNullable(label).ifPresent(selector -> body.put("label", selector));
-    String verification =
-        verifyEvery == null ? Objects.toString(present.value().verifyEvery(), NEVER) : verifyEvery;
-    if (!verification.equalsIgnoreCase(NEVER)) {
-      body.put("verifyEvery", verification);
-    }
+    Optional.ofNullable(verifyEvery).ifPresent(interval -> body.put("verifyEvery", interval));
     body.put("bytesPerSecond", rate == null ? present.value().bytesPerSecond() : rate.bytes());
     if (prunes) {
       body.put("prune", true);

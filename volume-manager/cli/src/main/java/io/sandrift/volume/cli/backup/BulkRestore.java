@@ -72,14 +72,19 @@ final class BulkRestore {
   /** The plan's rows whose jobs run, by operation. */
   private final Map<String, Row> running = new HashMap<>();
 
-  BulkRestore(BackupMixin shared, String path, String labels) {
+  BulkRestore(BackupMixin shared, String path, String labels, boolean acceptsLoss) {
     this.shared = shared;
     this.server = shared.connect();
     this.path = path;
     this.plan =
         server
             .withTimeout(BackupMixin.READ_TIMEOUT)
-            .get(path + "?label=" + ApiPaths.encoded(labels), RestorePlanView.class);
+            .get(
+                path
+                    + "?label="
+                    + ApiPaths.encoded(labels)
+                    + (acceptsLoss ? "&acceptLoss=true" : ""),
+                RestorePlanView.class);
     this.rows = plan.elements("volumes", BackupView.class).stream().map(Row::new).toList();
     if (rows.isEmpty()) {
       throw new CommandFailure(

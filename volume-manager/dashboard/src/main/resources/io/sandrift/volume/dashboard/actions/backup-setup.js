@@ -123,7 +123,7 @@ function scheduleFields({ rules, verifyEvery, bytesPerSecond }) {
     ...RULE_NUMBERS.flatMap(pair),
     textField("at", "At", { value: startOf(rules[0]).at }),
     textField("zone", "Time zone", { value: startOf(rules[0]).zone, suggestions: Intl.supportedValuesOf("timeZone") }),
-    textField("verify", "Verify every", { ...OPTIONAL, value: verifyEvery, placeholder: "never" }),
+    textField("verify", "Verify every", { value: verifyEvery ?? "never", hint: "An interval, or never" }),
     textField("rate", "At most", { ...OPTIONAL, value: bytesPerSecond > 0 && `${exactSize(bytesPerSecond)}/s`, placeholder: "such as 50 MiB/s" }),
   ];
 }
@@ -138,9 +138,9 @@ async function schedulePlan({ volume, serviceClass, label, target, verify, rate,
   const rules = await Promise.all(RULE_NUMBERS.filter((n) => values[`every${n}`]).map((n) => parseRule(values[`every${n}`], values[`keep${n}`])));
   const start = Object.fromEntries(Object.entries(startOf(values)).filter(([key, value]) => !before || value !== startOf(before[0])[key]));
   const timed = rules.map((rule) => ({ ...(before?.find(({ every }) => every === rule.every) ?? before?.[0]), ...rule, ...start }));
-  const verifyEvery = /^(never)?$/i.test(verify) ? undefined : (await parseInterval(verify)).every;
+  const verifyEvery = /^never$/i.test(verify) ? "never" : (await parseInterval(verify)).every;
   const body = { volume, serviceClass, label, rules: timed, verifyEvery, bytesPerSecond: rate ? await parseRate(rate) : 0 };
-  const options = { at: start.at, "time-zone": start.zone, "verify-every": verifyEvery ?? (before && "never"), rate: rate || (before && "0") };
+  const options = { at: start.at, "time-zone": start.zone, "verify-every": verifyEvery, rate: rate || (before && "0") };
   return {
     notes: [before ? "Earlier backups stay as long as their rules would keep them. Empty an interval to drop it." : "The first backup begins at once."],
     obstacle: rules.length === 0 && "Fill in “Every”.",
@@ -167,7 +167,7 @@ export const addSchedule = {
         choiceField("serviceClass", "Service class", asChoices(classNames(await get("/v1/policies"))), only("serviceClass")),
         textField("label", "Labels", { ...only("label"), placeholder: "team=web" }),
         choiceField("target", "Target", asChoices(writable)),
-        ...scheduleFields({ rules: [{ every: "1d", keep: 30, zone: Intl.DateTimeFormat().resolvedOptions().timeZone }] }),
+        ...scheduleFields({ rules: [{ every: "1d", keep: 30, zone: Intl.DateTimeFormat().resolvedOptions().timeZone }], verifyEvery: "1w" }),
       ],
       plan: (values) =>
         schedules.some((each) => each.target === values.target && scopeKey(each) === scopeKey(values))

@@ -19,21 +19,22 @@ export const restore = {
       textField("as", "Name of the new volume", { value: `${volume}-restored`, when: ({ way }) => way !== "into" }),
       textField("into", "Volume to overwrite", { placeholder: renamedTo ?? volume, ...IN_PLACE }),
       checkField("force", "Force: cut off hosts that have it mounted", IN_PLACE),
+      lossAfter && checkField("acceptLoss", `Continue although ${volume} may have lost data after backup ${lossAfter}`),
     ],
-    plan({ way, as, into, force }) {
+    plan({ way, as, into, force, acceptLoss }) {
       const standby = way === "standby";
       const backup = standby ? undefined : id;
       return {
         warnings: [
-          backup && lossAfter && `The volume may have lost data after backup ${lossAfter}.`,
           into && "Log its hosts out first. One that comes back with its file system still mounted will damage it.",
         ],
         notes: [
           into && `The present state of ${into} is kept as a snapshot. Only what differs is fetched.`,
           standby ? "It begins with the newest backup. Hosts are kept out until you promote it." : "Hosts are kept out until it is complete.",
         ],
-        command: ["backup", standby ? "follow" : "restore", target, standby ? volumeId : volume, { backup, as, into, force }],
-        run: begin(`${targetPath(target)}/restores`, { volume: volumeId, backup, as, into, force, standby }, "The restore has begun."),
+        obstacle: backup && lossAfter && !acceptLoss && "Choose a backup from before the loss, or accept the loss.",
+        command: ["backup", standby ? "follow" : "restore", target, standby ? volumeId : volume, { backup, as, into, force, "accept-loss": acceptLoss }],
+        run: begin(`${targetPath(target)}/restores`, { volume: volumeId, backup, as, into, force, standby, acceptLoss }, "The restore has begun."),
       };
     },
   }),
@@ -51,16 +52,19 @@ export const restoreAll = {
   role: "admin",
   open: (target) => ({
     title: `Restore the volumes at ${target}`,
-    fields: [textField("label", "Only with these labels", { isOptional: true, placeholder: "team=web" })],
-    async plan({ label }) {
+    fields: [
+      textField("label", "Only with these labels", { isOptional: true, placeholder: "team=web" }),
+      checkField("acceptLoss", "Also backups that follow a loss of data"),
+    ],
+    async plan({ label, acceptLoss }) {
       const path = `${targetPath(target)}/restores`;
-      const { volumes } = await get(withQuery(path, { label }));
+      const { volumes } = await get(withQuery(path, { label, acceptLoss }));
       const missing = volumes.filter((each) => each.state === "missing");
       return {
         notes: ["Each missing volume comes back under its name, with its newest backup."],
         detail: volumes.length > 0 && table(STEPS, volumes),
         obstacle: missing.length === 0 && "There is nothing to restore.",
-        command: ["backup", "restore", target, label ? { label } : { all: true }],
+        command: ["backup", "restore", target, label ? { label } : { all: true }, { "accept-loss": acceptLoss }],
         async run() {
           const warnings = [];
           let begun = 0;
