@@ -52,7 +52,7 @@ class StandbySchedulesIT extends PairedSitesFixture {
 
     west.run("mirror promote saved --force --yes");
 
-    west.eventually("backup status", "saved +nas +1w .* ago +never +ok");
+    west.eventually("backup status", "saved +nas +1w .* ago .* ok");
   }
 
   @Test

@@ -20,6 +20,7 @@ final class GroupRetention {
   /** One volume's schedules, and all of its readable backups. */
   record Member(BackupCoverage coverage, List<BackupRoot> backups) {
 
+    /** Whether this volume's part of a backup is known to be damaged. */
     boolean isDamaged(BackupRoot backup) {
       return coverage.status().damageOf(backup.name().id()).hasAny();
     }
@@ -69,10 +70,12 @@ final class GroupRetention {
     return ids;
   }
 
-  /** A backup that lacks part of its group must not displace a complete one either. */
+  /** A backup of which any volume's part is damaged or missing must not displace a good one. */
   Predicate<BackupRoot> isUnusable(Member member) {
     boolean hasComplete = member.backups().stream().anyMatch(this::isComplete);
-    return backup -> member.isDamaged(backup) || (hasComplete && !isComplete(backup));
+    return backup ->
+        members.stream().anyMatch(its -> its.isDamaged(backup))
+            || (hasComplete && !isComplete(backup));
   }
 
   private boolean isComplete(BackupRoot backup) {
