@@ -5,11 +5,10 @@ import io.sandrift.server.node.member.HostToken;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.files.TextFile;
+import io.sandrift.volume.cli.TokenInput;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +22,11 @@ import picocli.CommandLine.Parameters;
 abstract class HostVolumeCommand implements Runnable {
 
   @Parameters(
-      arity = "1..*", // A pasted token may be broken by spaces.
+      arity = "0..*", // A pasted token may be broken by spaces.
       hideParamSyntax = true,
       paramLabel = "VOLUME[:NAME]",
       description =
-          "A volume or a snapshot. To attach, also a token from 'sandrift attachment token'; - reads it from standard input, where other users can't see it.")
+          "A volume or a snapshot. To attach, also a token from 'sandrift attachment token'; without this, or with -, the command asks for one, or reads standard input.")
   private List<String> words = new ArrayList<>();
 
   private final Function<String, HostVolume> volumes;
@@ -44,8 +43,8 @@ abstract class HostVolumeCommand implements Runnable {
     return HostToken.looksLikeToken(typed) ? Optional.of(HostToken.parse(typed)) : Optional.empty();
   }
 
-  private static String readToken() throws IOException {
-    String text = TextFile.read(Path.of("-"));
+  private static String readToken() {
+    String text = TokenInput.read(List.of(), "sandrift attachment token");
     if (!HostToken.looksLikeToken(text)) {
       // It may be another secret, so it isn't quoted.
       throw new CommandFailure(
@@ -77,7 +76,10 @@ abstract class HostVolumeCommand implements Runnable {
   @Override
   public final void run() {
     try {
-      if (words.equals(List.of("-"))) {
+      if (words.isEmpty() && !(this instanceof AttachCommand)) {
+        throw new CommandFailure(ExitCode.USAGE, "name a volume or a snapshot");
+      }
+      if (TokenInput.isOmitted(words)) {
         words = List.of(readToken());
       }
       run(volumes.apply(name()));
