@@ -97,7 +97,12 @@ class BackupCoverageTest {
 
   private static BackupCoverage labelled(String name, Map<String, String> labels) {
     VolumeSpec spec =
-        new VolumeSpec(new VolumeName(name), DB.fixed(), DB.spec().live(), new Labels(labels));
+        new VolumeSpec(
+            new VolumeName(name),
+            DB.fixed(),
+            DB.spec().live(),
+            new Labels(labels),
+            DB.spec().requested());
     Volume volume = new Volume(VolumeId.random(), spec, Instant.EPOCH, 0);
     return new BackupCoverage(
         volume, BackupStatus.empty("nas", volume.id().toString()), List.of(saved(1, 0, false)));
