@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies a moved partition on its new disk before the orphaned copy on the old disk is erased. It
  * repairs damaged blocks from the orphaned copy, if that provably has the same version of them.
+ * While the old disk fails to read such a block, the orphaned copy stays, since the error may pass.
  * Used by one thread; blocks.
  */
 final class OrphanedCopyRepair {
@@ -92,11 +93,16 @@ final class OrphanedCopyRepair {
       IoStatus status =
           BlockingReads.await(
               location.disk(),
-              then -> location.extents().repair(view, unit, offset, good, then::accept));
+              then -> location.extents().repair(view, unit, offset, good, false, then::accept));
       if (status != IoStatus.OK
           || location.disk().call(location.extents()::flushAndWait) != IoStatus.OK) {
         throw new StoreException("a damaged block can't be written anew");
       }
+    }
+    if (old.mayYetRepair(both)) {
+      throw new StoreException(
+          "their disk can't read a block near byte %d now, and no other disk here has it; overwrite that block, or delete the snapshots that show it. To abandon it, unmount the old disk and remove it"
+              .formatted(inVolume));
     }
     if (!both.withOutdated(old, at -> Recency.SAME).lost().equals(both.lost())) {
       throw new StoreException(

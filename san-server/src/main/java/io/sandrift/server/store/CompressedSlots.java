@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.CompressedSlotException.NewBlocks;
 import io.sandrift.server.store.compression.CompressedSlot;
 import io.sandrift.server.store.compression.FrameTable;
 import io.sandrift.server.store.index.ExtentIndex;
@@ -99,7 +100,7 @@ final class CompressedSlots {
    */
   void beginChange(long mainExtent) {
     if (contains(mainExtent)) {
-      throw new CompressedSlotException(mainExtent);
+      throw new CompressedSlotException(mainExtent, NewBlocks.NONE);
     }
     outdate(mainExtent);
   }

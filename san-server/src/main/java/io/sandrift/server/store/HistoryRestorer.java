@@ -237,8 +237,12 @@ final class HistoryRestorer {
                 .salvage(
                     records.mainExtent(unit), slot, run.offset(), found.nioBuffer(0, run.length()));
       } catch (IOException e) {
-        // Writing the blocks may repair them.
-        return BlockMasks.touched(BlockMasks.grainOf(run.offset()), run.offset(), run.length());
+        int blocks =
+            BlockMasks.touched(BlockMasks.grainOf(run.offset()), run.offset(), run.length());
+        if (isInSync && (blocks & content.damaged()) != 0) {
+          throw e; // the error may pass, and the source has nothing to put in that block's place
+        }
+        return blocks; // writing the blocks may repair them
       }
       int unequal = 0;
       for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {

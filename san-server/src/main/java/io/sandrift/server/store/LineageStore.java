@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import static io.sandrift.server.store.CompressedSlotException.acceptingLossIf;
+
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
@@ -275,8 +277,12 @@ public final class LineageStore implements Stage, ExtentUsage {
     }
   }
 
-  IoStatus replay(LogRecord record, ByteBuffer data) {
-    return rewriter.decompressingFor(record.unit(), () -> io.replay(record, data.duplicate()));
+  /**
+   * @param acceptsLoss whether compressed frames that the disk can't read may be abandoned
+   */
+  IoStatus replay(LogRecord record, ByteBuffer data, boolean acceptsLoss) {
+    return rewriter.decompressingFor(
+        record.unit(), acceptingLossIf(acceptsLoss, () -> io.replay(record, data.duplicate())));
   }
 
   void writeLogged(BlockRequest request, LoggedWrite logged) {
@@ -561,7 +567,9 @@ public final class LineageStore implements Stage, ExtentUsage {
     Set<Long> borrowed = new HashSet<>();
     Function<UnitIo.Work, IoStatus> exclusive =
         step -> {
-          Supplier<IoStatus> change = () -> io.exclusive(unit, "restored", step);
+          // A copy that is out of sync can get all its blocks again from the source.
+          Supplier<IoStatus> change =
+              acceptingLossIf(!isInSync, () -> io.exclusive(unit, "restored", step));
           // An empty part brings a trim, which a copy on a full disk needs to catch up.
           return part.isEmpty()
               ? rewriter.borrowingFor(unit, change, borrowed)
@@ -629,18 +637,34 @@ public final class LineageStore implements Stage, ExtentUsage {
    * blocking. Nobody may have written them since the good sectors were read from the other copy.
    *
    * @param view gives null once the view is gone; then nothing is done
+   * @param isAnotherInSync whether another copy has all of the unit, so that compressed frames
+   *     which this disk can't read may be abandoned
    */
   public void repair(
       Supplier<@Nullable View> view,
       long unit,
       int offset,
       ReadableSectors good,
+      boolean isAnotherInSync,
       IoCompletion completion) {
     UnitIo.Work repair = () -> new UnitDamage(records, unit).repair(view.get(), offset, good);
     runAsync(
         threadsToChange(unit),
-        () -> rewriter.recompressingAfter(unit, () -> io.exclusive(unit, "repaired", repair)),
+        () ->
+            rewriter.recompressingAfter(
+                unit,
+                acceptingLossIf(isAnotherInSync, () -> io.exclusive(unit, "repaired", repair))),
         status -> written(unit, offset, good.bytes().capacity(), status, completion));
+  }
+
+  /** The same with the sectors of another copy that is in sync. */
+  public void repair(
+      Supplier<@Nullable View> view,
+      long unit,
+      int offset,
+      ReadableSectors good,
+      IoCompletion completion) {
+    repair(view, unit, offset, good, true, completion);
   }
 
   /** What is known to be damaged in a unit, as far as these views show it. Blocks. */

@@ -20,7 +20,8 @@ import org.rocksdb.RocksDBException;
  *
  * <p>A failed sync doesn't tell which block the disk has refused. So the store is then opened once
  * more, with a <em>careful</em> replay that syncs each block separately. A block on a bad sector
- * counts as damaged, and everything else is served.
+ * counts as damaged, and everything else is served. If a write needs data that the disk can't read,
+ * the careful replay waits for them until a timeout, and only then abandons them.
  *
  * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
@@ -49,10 +50,11 @@ enum LogReplay {
             return;
           }
           written.add(lineage);
-          BadSectors.Access redo = () -> require(lineage.replay(record, data.duplicate()));
+          BadSectors.Access redo = () -> require(lineage.replay(record, data, false));
           if (this == QUICK) {
             redo.run();
-          } else if (!badSectors.attempt(redo)) {
+          } else if (!badSectors.attemptUntilTimeout(redo)
+              && !badSectors.attempt(() -> require(lineage.replay(record, data, true)))) {
             requireWorkingIndex(store);
             reader.noteLostWrite();
           }

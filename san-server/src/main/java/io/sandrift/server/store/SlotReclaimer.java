@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Clearing punches a hole, which returns the space to the file system. Without hole support, it
  * overwrites nonzero data with zeros. The backlog is one bit for each slot in its {@link SlotPool},
- * however much is deleted.
+ * however much is deleted. A slot that a failed sync may have concerned is tested first.
  *
  * <p>A merge of snapshot layers frees slots in the order of the volume, and so scattered over their
  * file. By its end, most of their neighbours are free too, and one hole for many slots costs a
@@ -138,12 +138,12 @@ final class SlotReclaimer implements AutoCloseable {
       if (freed == null) {
         return;
       }
+      int file = slots.fileIndexOf(freed.nextSetBit(0));
       BitSet cleared = new BitSet();
       long began = System.nanoTime();
       try {
         syncer.syncIndex();
         clear(slots, freed, cleared);
-        int file = slots.fileIndexOf(freed.nextSetBit(0));
         syncer.syncFiles(Map.of(slots, Set.of(file)));
         slots.addClean(cleared);
         freed.andNot(cleared);
@@ -156,7 +156,7 @@ final class SlotReclaimer implements AutoCloseable {
           LOG.error(
               "{} freed slots of {} can't be cleared now, and stay out of use until they are",
               freed.cardinality(),
-              slots.path(slots.fileIndexOf(freed.nextSetBit(0))),
+              slots.path(file),
               e);
         }
         if (!syncer.isFailed()) {
@@ -165,20 +165,40 @@ final class SlotReclaimer implements AutoCloseable {
         }
         // Move on to the other files, since this failure may be permanent.
         return;
+      } finally {
+        slots.saveTests();
       }
     }
   }
 
-  /** Clears as many slots as one sync may serve; on a busy disk in small steps, with pauses. */
+  /**
+   * Clears as many slots as one sync may serve; on a busy disk in small steps, with pauses. It
+   * takes the slots that it retires out of {@code freed}.
+   */
   private void clear(SlotPool slots, BitSet freed, BitSet cleared) throws IOException {
     int slotBytes = slots.slotBytes();
     int most = Math.max(1, MAX_ZEROS_BYTES / slotBytes);
     int overwritten = 0;
     for (int slot = freed.nextSetBit(0); slot >= 0 && !isClosed; slot = freed.nextSetBit(slot)) {
       long began = System.nanoTime();
+      if (slots.nextSuspect(slot) == slot) {
+        if (overwritten++ >= most) {
+          return;
+        }
+        if (!slots.test(slot)) {
+          LOG.warn(
+              "slot {} in {} has a sector that can't be written, and is no longer used; replace the disk",
+              slot,
+              slots.path(slots.fileIndexOf(slot)));
+          freed.clear(slot);
+          continue;
+        }
+      }
       int perHole =
           Math.max(1, (throttle.isDiskBusy(began) ? BUSY_HOLE_BYTES : HOLE_BYTES) / slotBytes);
       int end = Math.min(slot + perHole, freed.nextClearBit(slot));
+      int suspect = slots.nextSuspect(slot + 1);
+      end = suspect < 0 ? end : Math.min(end, suspect);
       long length = (long) (end - slot) * slotBytes;
       if (slots.isPunched(slot, length) || slots.punch(slot, 0, length)) {
         throttle.pauseAfterStep(began);

@@ -144,11 +144,13 @@ final class UnitDamage {
       int at = offset + sector * ReadableSectors.BYTES;
       int within = at % BlockMasks.BYTES;
       if (sector == 0 || within == 0) {
+        boolean isUnreadable = false;
         try {
           long[] flaws = slots.salvage(mainExtent, map.slotAt(at), at - within, block.clear());
           sum = flaws == null ? BlockChecksum.NONE : flaws[0];
           lost = BlockChecksum.lostSectors(sum, BlockChecksum.crc(block, 0));
         } catch (IOException e) {
+          isUnreadable = true;
           Zeros.fill(block.clear());
           sum = checksumOfUnreadable(map.slotAt(at), at - within);
           lost = BlockChecksum.ALL_SECTORS; // a disk replaces a bad sector when it is written
@@ -157,7 +159,10 @@ final class UnitDamage {
             && within == 0
             && at + BlockMasks.BYTES <= offset + into.bytes().capacity()) {
           into.flaws()
-              .put(sector, new ReadableSectors.Flaw(sum, view.isWritable() && map.isFrozenAt(at)));
+              .put(
+                  sector,
+                  new ReadableSectors.Flaw(
+                      sum, view.isWritable() && map.isFrozenAt(at), isUnreadable));
         }
       }
       into.bytes().put(sector * ReadableSectors.BYTES, block, within, ReadableSectors.BYTES);

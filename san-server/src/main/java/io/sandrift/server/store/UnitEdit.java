@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.CompressedSlotException.NewBlocks;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
@@ -150,9 +151,14 @@ final class UnitEdit implements AutoCloseable {
     if (drafts.isEmpty()) {
       return;
     }
-    for (Hole hole : holes) {
-      // Before the records change, since a repeated edit would no longer find these blocks.
-      slots.needsZeroing(mainExtent, hole.slot, hole.run.offset(), hole.run.length());
+    try {
+      for (Hole hole : holes) {
+        // Before the records change, since a repeated edit would no longer find these blocks.
+        slots.needsZeroing(mainExtent, hole.slot, hole.run.offset(), hole.run.length());
+      }
+    } catch (CompressedSlotException ofOneHole) {
+      throw new CompressedSlotException(
+          mainExtent, NewBlocks.zeros(0, records.unitBytes()).where(this::isNewHoleInMainExtent));
     }
     long generation = records.generations().stamp();
     List<Layer> changed = new ArrayList<>(drafts.size());
@@ -169,6 +175,15 @@ final class UnitEdit implements AutoCloseable {
         slots.zero(mainExtent, hole.slot, hole.run.offset(), hole.run.length());
       }
     }
+  }
+
+  private boolean isNewHoleInMainExtent(int offset) {
+    return holes.stream()
+        .anyMatch(
+            hole ->
+                hole.slot == Patch.MAIN
+                    && offset >= hole.run.offset()
+                    && offset < hole.run.offset() + hole.run.length());
   }
 
   @Override

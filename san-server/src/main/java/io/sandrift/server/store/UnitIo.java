@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.CompressedSlotException.NewBlocks;
 import io.sandrift.server.store.checksum.ChecksumException;
 import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.file.AioQueue;
@@ -458,7 +459,10 @@ final class UnitIo {
     int length = source.remaining();
     if (meetsCompressed(mainExtent, map, offset, length)) {
       // Before any part is written, or a repeated COMPARE AND WRITE would find its own data.
-      throw new CompressedSlotException(mainExtent);
+      throw new CompressedSlotException(
+          mainExtent,
+          NewBlocks.of(offset, source)
+              .where(at -> map == null || LayeredIo.writesMainExtent(map, at, BlockMasks.BYTES)));
     }
     try {
       if (map == null) {

@@ -1,19 +1,16 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.compression.Scratch;
 import io.sandrift.server.store.compression.UnitFrames;
 import io.sandrift.server.store.index.FramesRecord;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.server.store.index.UnitMap;
-import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
 import io.sandrift.volume.catalog.CompressionMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The entry is switched only if the old slot hasn't changed. Its data and checksums are durable
  * by then, so after any crash the index names a complete slot. The switch is durable after the
  * lineage's next flush, like any new extent, and the {@link SlotReclaimer} syncs the index before
- * it clears the old slot. Layers don't change, so no view, backup or mirror notices a rewrite.
+ * it clears the old slot. {@link DecompressedUnit} decides whether a frame may be left behind
+ * there. Layers don't change, so no view, backup or mirror notices a rewrite.
  *
  * <p>See docs/decisions/0026-cold-units-are-compressed.md.
  */
@@ -145,7 +144,7 @@ final class UnitRewriter {
 
   /** Makes a change that takes space, such as a host's write. The unit stays plain. */
   IoStatus decompressingFor(long unit, Supplier<IoStatus> change) {
-    return attempt(change, () -> decompress(unit, SpaceClaim.FREE_SPACE, true));
+    return attempt(change, met -> decompress(unit, SpaceClaim.FREE_SPACE, met));
   }
 
   /** Makes a change that must also work on a full disk, such as a trim, and keeps the savings. */
@@ -164,9 +163,9 @@ final class UnitRewriter {
   IoStatus borrowingFor(long unit, Supplier<IoStatus> change, Set<Long> decompressed) {
     return attempt(
         change,
-        () -> {
+        met -> {
           decompressed.add(unit);
-          return decompress(unit, SpaceClaim.LOAN, true);
+          return decompress(unit, SpaceClaim.LOAN, met);
         });
   }
 
@@ -188,12 +187,13 @@ final class UnitRewriter {
     }
   }
 
-  private static IoStatus attempt(Supplier<IoStatus> change, Supplier<IoStatus> decompress) {
+  private static IoStatus attempt(
+      Supplier<IoStatus> change, Function<CompressedSlotException, IoStatus> decompress) {
     while (true) {
       try {
         return change.get();
       } catch (CompressedSlotException e) {
-        IoStatus status = decompress.get();
+        IoStatus status = decompress.apply(e);
         if (status != IoStatus.OK) {
           return status;
         }
@@ -208,24 +208,25 @@ final class UnitRewriter {
    * frame.
    */
   IoStatus decompress(long unit) {
-    return decompress(unit, SpaceClaim.FREE_SPACE, false);
+    return decompress(unit, SpaceClaim.FREE_SPACE, null);
   }
 
   /** Moves a compressed unit to a new slot, unless it has a lost frame. */
   void renew(long unit) {
     if (compressed.contains(records.mainExtent(unit))
-        && decompress(unit, SpaceClaim.LOAN, false) == IoStatus.OK) {
+        && decompress(unit, SpaceClaim.LOAN, null) == IoStatus.OK) {
       repay(Set.of(unit));
     }
   }
 
   /**
-   * @param acceptsLoss whether the blocks of a lost frame become damaged blocks of the new slot
+   * @param change what needs the plain slot; null for background work
    */
-  private IoStatus decompress(long unit, SpaceClaim space, boolean acceptsLoss) {
+  private IoStatus decompress(
+      long unit, SpaceClaim space, @Nullable CompressedSlotException change) {
     Rewrite rewrite = new Rewrite(unit);
     try {
-      IoStatus status = writePlain(rewrite, space, acceptsLoss);
+      IoStatus status = writePlain(rewrite, space, change);
       if (status == IoStatus.OK && rewrite.claim == null) {
         compressed.awaitRelease(rewrite.from);
         return IoStatus.OK;
@@ -237,21 +238,15 @@ final class UnitRewriter {
     }
   }
 
-  private IoStatus writePlain(Rewrite rewrite, SpaceClaim space, boolean acceptsLoss) {
-    try (Scratch plain = new Scratch(records.unitBytes())) {
-      long[] flaws = new long[records.unitBytes() / BlockMasks.BYTES];
+  private IoStatus writePlain(
+      Rewrite rewrite, SpaceClaim space, @Nullable CompressedSlotException change) {
+    try (DecompressedUnit plain = new DecompressedUnit(records, rewrite.unit)) {
       IoStatus read =
           io.shared(
               rewrite.unit,
               () -> {
-                long[] lost =
-                    rewrite.begin(true)
-                        ? slots.rescue(rewrite.from, Patch.MAIN, 0, plain.bytes(), ReadSource.CACHE)
-                        : null;
-                if (lost != null && !acceptsLoss) {
-                  throw new IoStatusException(IoStatus.MEDIUM_ERROR);
-                } else if (lost != null) {
-                  System.arraycopy(lost, 0, flaws, 0, flaws.length);
+                if (rewrite.begin(true)) {
+                  plain.read(rewrite.from, change);
                 }
               });
       if (read != IoStatus.OK || rewrite.claim == null) {
@@ -263,28 +258,8 @@ final class UnitRewriter {
           () -> {
             rewrite.to = slots.takeMainExtent(space);
             rewrite.expect(plain.bytes());
-            for (int grain = 0; grain < records.grains(); grain++) {
-              writeGrain(rewrite.to, grain, plain.bytes(), flaws);
-            }
+            plain.writeTo(rewrite.to);
           });
-    }
-  }
-
-  /** Blocks of zeros stay holes. */
-  private void writeGrain(long to, int grain, ByteBuffer unit, long[] flaws) throws IOException {
-    int start = grain * BlockMasks.GRAIN_BYTES;
-    int lost = 0;
-    for (int at = start; at < start + BlockMasks.GRAIN_BYTES; at += BlockMasks.BYTES) {
-      lost |= BlockChecksum.isDamaged(flaws[at / BlockMasks.BYTES]) ? BlockMasks.at(at) : 0;
-    }
-    int blocks = lost | UnitFrames.blocksWithData(unit.slice(start, BlockMasks.GRAIN_BYTES));
-    for (BlockMasks.Run run : BlockMasks.runs(grain, blocks)) {
-      int first = run.offset() / BlockMasks.BYTES;
-      long[] damaged =
-          lost == 0
-              ? null
-              : Arrays.copyOfRange(flaws, first, first + run.length() / BlockMasks.BYTES);
-      slots.fill(to, run.offset(), unit.slice(run.offset(), run.length()), damaged);
     }
   }
 

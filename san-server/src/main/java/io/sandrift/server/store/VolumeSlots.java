@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.CompressedSlotException.NewBlocks;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ReadSource;
@@ -379,6 +380,9 @@ final class VolumeSlots {
   void write(
       long mainExtent, int slot, int offset, ByteBuffer source, long @Nullable [] damaged, long now)
       throws IOException {
+    if (damaged == null && isCompressed(mainExtent, slot)) {
+      throw new CompressedSlotException(mainExtent, NewBlocks.of(offset, source));
+    }
     beginChange(mainExtent, slot);
     requireSpace(mainExtent, slot, offset, source.remaining(), now);
     put(mainExtent, slot, offset, source, damaged);
@@ -422,11 +426,14 @@ final class VolumeSlots {
    */
   boolean needsZeroing(long mainExtent, int slot, int offset, int length) throws IOException {
     CompressedSlot frames = framesOf(mainExtent, slot);
-    if (frames != null && frames.readsAsZeros(offset, length)) {
+    if (frames == null) {
+      beginChange(mainExtent, slot);
+      return true;
+    }
+    if (frames.readsAsZeros(offset, length)) {
       return false;
     }
-    beginChange(mainExtent, slot);
-    return true;
+    throw new CompressedSlotException(mainExtent, NewBlocks.zeros(offset, length));
   }
 
   void zero(long mainExtent, int slot, int offset, int length) throws IOException {

@@ -14,6 +14,7 @@
  *   extents-64k-0   slots of 64 KiB, for what is written after a snapshot
  *   sums-1024k-0    a checksum for each 4 KiB of that file
  *   marks-1024k-0   where in it a power cut may outdate checksums
+ *   suspect-1024k   the slots that may have a sector which can't be written
  *   scrub           how far the scrub has come
  * </pre>
  *

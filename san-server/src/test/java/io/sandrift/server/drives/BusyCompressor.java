@@ -37,6 +37,13 @@ final class BusyCompressor {
             });
   }
 
+  /** Gives a store a moment to compress what hosts have written. It may have nothing to do. */
+  void awaitColdData(ExtentStore store) {
+    for (int i = 0; isOn && i < 20 && !store.compression().savings().isAny(); i++) {
+      Machine.pause(COLD_AFTER);
+    }
+  }
+
   /** How often the compressed data of a store were seen to have changed. */
   long changes() {
     return changes.get();

@@ -102,7 +102,12 @@ final class DiskScenario implements Scenario {
       }
       story.tell("ROUND %d", round);
       host.sender = random.nextInt(3) == 0 ? Runnable::run : loop; // a backup, or a session
-      storm(new FaultMix(random, faults, rot, true));
+      FaultMix mix = new FaultMix(random, faults, rot, true);
+      if (random.nextInt(3) == 0) {
+        workBesideFailingSectors(mix);
+      } else {
+        storm(mix);
+      }
     }
   }
 
@@ -126,6 +131,24 @@ final class DiskScenario implements Scenario {
         drive.recover();
       } else if (random.nextInt(4) == 0) {
         FaultMix.pick(random, steps).run();
+      } else {
+        mix.drive(host);
+      }
+    }
+  }
+
+  /**
+   * Hosts and merges continue while some sectors of cold data can't be read. The round is short, so
+   * that no later write hides what they have lost.
+   */
+  private void workBesideFailingSectors(FaultMix mix) {
+    host.flush();
+    compressor.awaitColdData(run.store);
+    story.tell(Fault.SECTORS_FAIL, "the extents");
+    drive.failSectors(name -> name.startsWith("extents"));
+    for (int step = random.nextInt(6); step >= 0; step--) {
+      if (random.nextInt(4) == 0) {
+        changeSnapshots();
       } else {
         mix.drive(host);
       }

@@ -61,6 +61,11 @@ final class Drive {
   private int accesses;
   private Fault passing;
   private long passesAtNanos;
+  private boolean hasWeakSectors;
+
+  /** Whether it had any since a start last waited for them. */
+  private boolean hadWeakSectors;
+
   private int boots;
   private int mounts;
   private boolean hasWriteFailure;
@@ -205,7 +210,28 @@ final class Drive {
   void recover() {
     synchronized (lock) {
       passing = null;
+      recoverSectors();
     }
+  }
+
+  /** Has reads of some sectors of these files fail until {@link #recover}. */
+  void failSectors(Predicate<String> names) {
+    synchronized (lock) {
+      files.values().stream().filter(file -> names.test(file.name)).forEach(this::weaken);
+      passing = Fault.SECTORS_FAIL;
+      passesAtNanos = System.nanoTime() + Duration.ofHours(1).toNanos();
+    }
+  }
+
+  private void weaken(DriveFile file) {
+    file.weakenSome(random);
+    hasWeakSectors = true;
+    hadWeakSectors = true;
+  }
+
+  private void recoverSectors() {
+    files.values().forEach(DriveFile::recoverSectors);
+    hasWeakSectors = false;
   }
 
   /** The files as one run sees them, each by its name alone. */
@@ -229,6 +255,11 @@ final class Drive {
     return new IOException("Input/output error");
   }
 
+  private IOException counted(IOException ofSector) {
+    passingErrors += hasWeakSectors ? 1 : 0;
+    return ofSector;
+  }
+
   private void spring(Fault fault, DriveFile file) {
     if (fault == Fault.FAILS_FOR_GOOD) {
       isDead = true;
@@ -247,6 +278,9 @@ final class Drive {
         passingErrors++; // a start that has already read the file fails once
       }
     } else if (!fault.endsTheProcess()) {
+      if (fault == Fault.SECTORS_FAIL) {
+        weaken(file);
+      }
       passing = fault;
       passesAtNanos = System.nanoTime() + (fault == Fault.HANGS ? HANG : WHILE).toNanos();
     }
@@ -305,6 +339,19 @@ final class Drive {
       }
     }
 
+    /** The sectors come back within the time that a start waits for them. */
+    @Override
+    public boolean awaitBadSectors(Duration waited) {
+      synchronized (lock) {
+        boolean mayHelp = counts() && hadWeakSectors;
+        if (mayHelp) {
+          recoverSectors();
+          hadWeakSectors = false;
+        }
+        return mayHelp;
+      }
+    }
+
     @Override
     public String bootId() {
       return bootId;
@@ -357,6 +404,9 @@ final class Drive {
       private void access(boolean reachesDrive) throws IOException {
         long until = System.nanoTime();
         synchronized (lock) {
+          if (hasWeakSectors && !has(Fault.SECTORS_FAIL)) {
+            recoverSectors();
+          }
           if (counts()
               && !isDead
               && trap != null
@@ -399,7 +449,11 @@ final class Drive {
       public void read(ByteBuffer destination, long position) throws IOException {
         fetch(position, destination.remaining());
         synchronized (lock) {
-          file.read(destination, position);
+          try {
+            file.read(destination, position);
+          } catch (IOException e) {
+            throw counted(e);
+          }
         }
       }
 
@@ -417,7 +471,11 @@ final class Drive {
           if (fails || (counts() && has(Fault.READS_FAIL))) {
             throw failure();
           }
-          file.readFromDrive(destination, position);
+          try {
+            file.readFromDrive(destination, position);
+          } catch (IOException e) {
+            throw counted(e);
+          }
         }
       }
 
@@ -440,7 +498,11 @@ final class Drive {
             passingErrors++;
             throw new IOException("No space left on device");
           }
-          file.write(source, position);
+          try {
+            file.write(source, position);
+          } catch (IOException e) {
+            throw counted(e);
+          }
         }
       }
 

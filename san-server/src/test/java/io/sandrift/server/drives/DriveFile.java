@@ -39,6 +39,10 @@ final class DriveFile {
   private final TreeSet<Long> dirty = new TreeSet<>();
   private final Set<Long> unreadable = new HashSet<>();
   private final Set<Long> unwritable = new HashSet<>();
+
+  /** Unreadable until they are written again, or until {@link #recoverSectors}. */
+  private final Set<Long> weak = new HashSet<>();
+
   private long size;
   private long storedSize;
   private long lastStoredPage = -1;
@@ -59,6 +63,7 @@ final class DriveFile {
     copy.cached.putAll(cached);
     copy.dirty.addAll(dirty);
     copy.unreadable.addAll(unreadable);
+    copy.weak.addAll(weak);
     copy.unwritable.addAll(unwritable);
     copy.hasPendingFailure = hasPendingFailure;
     copy.isFailureInherited = hasPendingFailure;
@@ -119,7 +124,7 @@ final class DriveFile {
   private byte[] loadFolio(long page) throws IOException {
     long first = page - page % FOLIO_PAGES;
     for (long other = first; needsDrive(page) && other < first + FOLIO_PAGES; other++) {
-      if (unreadable.contains(other) && needsDrive(other)) {
+      if (isUnreadable(other) && needsDrive(other)) {
         throw new IOException(
             "Input/output error (the folio of page " + page + " of " + name + ")");
       }
@@ -127,8 +132,12 @@ final class DriveFile {
     return load(page);
   }
 
+  private boolean isUnreadable(long page) {
+    return unreadable.contains(page) || weak.contains(page);
+  }
+
   private byte[] storedPage(long page) throws IOException {
-    if (unreadable.contains(page)) {
+    if (isUnreadable(page)) {
       throw new IOException("Input/output error (page " + page + " of " + name + ")");
     }
     return stored.getOrDefault(page, HOLE);
@@ -211,6 +220,7 @@ final class DriveFile {
       return;
     }
     unreadable.remove(page);
+    weak.remove(page);
     if (bytes == HOLE) {
       stored.remove(page);
     } else {
@@ -263,6 +273,24 @@ final class DriveFile {
   /** Has reads of a page fail until it is written again. */
   void makeUnreadable(long page) {
     unreadable.add(page);
+  }
+
+  /** Has reads of a page fail until {@link #recoverSectors}, also if the cache has it now. */
+  void weaken(long page) {
+    weak.add(page);
+    dropCleanPages(page * PAGE, PAGE);
+  }
+
+  /** The same for the page that was stored last, and a share of the others. */
+  void weakenSome(Random random) {
+    int oneIn = 4 << random.nextInt(5);
+    stored.keySet().stream()
+        .filter(page -> page == lastStoredPage || random.nextInt(oneIn) == 0)
+        .forEach(this::weaken);
+  }
+
+  void recoverSectors() {
+    weak.clear();
   }
 
   /** Has the next write land on another page, or on none for -1. */

@@ -2,6 +2,7 @@ package io.sandrift.server.drives;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.store.InterceptedFiles;
 import io.sandrift.server.store.checksum.ChecksummedFile;
@@ -12,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +36,8 @@ class FailedChangesTest {
 
   @TempDir Path directory;
   private ChecksummedFile file;
-  private boolean hasSyncFailed;
+  private volatile boolean hasSyncFailed;
+  private Runnable beforeFailureIsNoted = () -> {};
   private String punchFailure;
 
   /** The next write fails after so many bytes, unless this is 0. */
@@ -48,7 +52,10 @@ class FailedChangesTest {
                 () -> true,
                 () -> true,
                 () -> hasSyncFailed,
-                failure -> hasSyncFailed = true,
+                failure -> {
+                  beforeFailureIsNoted.run();
+                  hasSyncFailed = true;
+                },
                 () -> {})
             .open(directory.resolve(EXTENTS));
     file.write(blocks(4, 1), 0);
@@ -71,6 +78,36 @@ class FailedChangesTest {
     loseTheCache();
 
     assertThatIOException().isThrownBy(() -> read(1));
+  }
+
+  @Test
+  void aSyncOfARangeTellsTheStoreOfItsFailure() {
+    drive.failWriteback(EXTENTS::equals);
+
+    assertThatIOException().isThrownBy(() -> file.sync(0, 4 * BLOCK));
+
+    assertThat(hasSyncFailed).isTrue();
+  }
+
+  @Test
+  void aSyncOfARangeWaitsForAnotherSyncThatHasTheOnlyReportOfAFailure() throws Exception {
+    drive.failWriteback(EXTENTS::equals);
+    FutureTask<Boolean> knowsOfFailure =
+        new FutureTask<>(
+            () -> {
+              file.sync(0, 4 * BLOCK);
+              return hasSyncFailed;
+            });
+    Thread flush = new Thread(knowsOfFailure);
+    beforeFailureIsNoted =
+        () -> {
+          flush.start();
+          await().until(() -> knowsOfFailure.isDone() || flush.getState() == Thread.State.BLOCKED);
+        };
+
+    assertThatIOException().isThrownBy(file::sync);
+
+    assertThat(knowsOfFailure.get(1, TimeUnit.MINUTES)).isTrue();
   }
 
   @Test

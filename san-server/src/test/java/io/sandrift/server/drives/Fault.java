@@ -14,6 +14,8 @@ enum Fault {
   FAILS_FOR_A_WHILE,
   /** Only reads fail, for a while. */
   READS_FAIL,
+  /** Only the reads of a few sectors fail, for a while. The rest of the drive works. */
+  SECTORS_FAIL,
   FULL,
   HANGS,
   /** Sectors of the file's last sync get other bytes. */

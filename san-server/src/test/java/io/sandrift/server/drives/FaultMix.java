@@ -123,6 +123,7 @@ final class FaultMix {
                   rotting.startsWith("sums")
                       ? List.of("write-log")
                       : List.of("extents.*", "extents.*", "write-log");
+              case SECTORS_FAIL -> List.of("extents.*", "extents.*", "extents.*", "write-log");
               case UNREADABLE -> List.of("extents.*", "write-log", "run|marks.*");
               case ROT -> List.of(rotting);
               case DROPS_A_WRITE, MISDIRECTS_A_WRITE -> List.of("extents.*");

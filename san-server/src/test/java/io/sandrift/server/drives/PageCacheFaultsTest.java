@@ -282,6 +282,75 @@ class PageCacheFaultsTest {
     assertThat(disk.store().run().hasUnreportedLoss()).isTrue();
   }
 
+  @Test
+  void aStartWaitsForSectorsOfTheLogThatFailForAWhile() throws Exception {
+    openLog();
+    write(0, BLOCK, true);
+    end(Fault.POWER_CUT);
+    disk.close();
+
+    drive.failSectors("write-log"::equals);
+    start();
+
+    assertThat(disk.store().log().isDamaged()).isFalse();
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void aReplayWaitsForTheRestOfABlockThatFailsForAWhile() throws Exception {
+    openLog();
+    write(Host.UNIT / ExpectedData.SECTOR - 1, 1, true);
+    end(Fault.POWER_CUT);
+    disk.close();
+
+    drive.failSectors(EXTENTS::equals);
+    start();
+    drive.recover();
+
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void aSlotWithASectorThatCannotBeWrittenIsNotUsedAgain() throws Exception {
+    failSyncOfSecondSlot();
+
+    for (int run = 0; run < 2; run++) {
+      restartAndReclaim();
+      write((2 + run) * Host.UNIT / ExpectedData.SECTOR, Host.UNIT / ExpectedData.SECTOR, false);
+
+      assertThat(host.flush()).isTrue();
+    }
+  }
+
+  @Test
+  void aSlotWhoseSyncFailedIsUsedAgainIfItsSectorsWork() throws Exception {
+    failSyncOfSecondSlot();
+    drive.change(EXTENTS, DriveFile::replaceBadSectors);
+    restartAndReclaim();
+
+    write(2 * Host.UNIT / ExpectedData.SECTOR, Host.UNIT / ExpectedData.SECTOR, true);
+
+    drive.change(EXTENTS, file -> assertThat(file.isHole(Host.UNIT / DriveFile.PAGE)).isFalse());
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  /** The slot is free afterwards. */
+  private void failSyncOfSecondSlot() throws Exception {
+    int unit = Host.UNIT / ExpectedData.SECTOR;
+    drive.change(EXTENTS, file -> file.makeUnwritable(Host.UNIT / DriveFile.PAGE + 5));
+    write(unit, unit, false);
+    assertThat(host.flush()).isFalse();
+    restartAndReclaim();
+    host.run(List.of(new Command(Kind.UNMAP, unit, unit, true)));
+  }
+
+  private void restartAndReclaim() throws Exception {
+    disk.close();
+    end(Fault.POWER_CUT);
+    start();
+    await().atMost(TIMEOUT).until(() -> disk.store().usage().reclaiming() == 0);
+  }
+
   private void start() throws IOException, StoreException {
     files = new CopiedStore(Files.createDirectories(directory.resolve(String.valueOf(++runs))));
     mount = drive.mount();

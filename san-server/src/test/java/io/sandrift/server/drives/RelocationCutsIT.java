@@ -1,6 +1,7 @@
 package io.sandrift.server.drives;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.ResourceLeakDetector;
@@ -57,6 +58,23 @@ class RelocationCutsIT {
   @Test
   void aMoveCopiesAgainWhatItsTargetHasDroppedWithItsChecksums() throws Throwable {
     play(this::dropWritesOfTarget);
+  }
+
+  @Test
+  void aMoveKeepsItsSourceWhileThatFailsToReadABlock() throws Throwable {
+    play(this::failSectorsOfSource);
+  }
+
+  private void failSectorsOfSource() {
+    logIn();
+    host.run(List.of(new Command(Kind.WRITE, 0, UNIT, true)));
+    int from = location();
+    machine.drives.get(from).failSectors(file -> file.startsWith("extents"));
+
+    assertThatThrownBy(() -> server.moveNow(0, from)).hasMessageContaining("can't read a block");
+
+    Disk source = server.disks().find(from).orElseThrow();
+    assertThat(source.store().allocatedBytes(site.volume.lineage())).isPositive();
   }
 
   private void dropWritesOfTarget() throws StoreException {

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChecksummedFile implements ExtentFile {
 
-  static final int SPAN_BYTES = ChecksumFile.BLOCKS_PER_PAGE * BLOCK_BYTES;
+  public static final int SPAN_BYTES = ChecksumFile.BLOCKS_PER_PAGE * BLOCK_BYTES;
+
+  /** Told by the thread whose sync has failed, before any other sync of the file ends. */
+  public interface FailedRanges {
+    /**
+     * @param spans a bit for each {@link #SPAN_BYTES} of the file
+     */
+    void failed(BitSet spans);
+  }
 
   private final Path path;
   private final ExtentFile data;
@@ -74,6 +84,11 @@ public final class ChecksummedFile implements ExtentFile {
 
   public ChecksumRecovery upkeep() {
     return upkeep;
+  }
+
+  /** Names the one listener that learns which ranges a failed sync may have failed to write. */
+  public void watchFailedSyncs(FailedRanges listener) {
+    dataFile.watchFailedSyncs(listener);
   }
 
   public DamagedBlocks damage() {
@@ -507,23 +522,27 @@ public final class ChecksummedFile implements ExtentFile {
     ByteBuf scratch = PooledByteBufAllocator.DEFAULT.directBuffer(BLOCK_BYTES, BLOCK_BYTES);
     try {
       ByteBuffer block = scratch.nioBuffer(0, BLOCK_BYTES);
-      // A replay can't refuse its write, so there the rest of an unreadable block is lost.
-      long damaged =
-          disk.badSectors() == null
-              ? inspector.inspect(position - from, block, ReadSource.CACHE)
-              : rescueBlock(position - from, block);
-      if (BlockChecksum.isUnverified(damaged)) {
-        return damaged;
-      }
-      int lost =
-          damaged == BlockChecksum.NONE
-              ? 0
-              : BlockChecksum.lostSectors(damaged, BlockChecksum.crc(block, 0))
-                  & ~BlockChecksum.sectorsWithin(from, from + part.remaining());
-      return BlockChecksum.of(BlockChecksum.crc(block.position(from).put(part), 0), lost);
+      return patch(block, inspector.inspect(position - from, block, ReadSource.CACHE), from, part);
     } finally {
       scratch.release();
     }
+  }
+
+  /**
+   * Puts new bytes into a block in memory, and returns its new checksum.
+   *
+   * @param damaged what the reading of that block has returned
+   */
+  private static long patch(ByteBuffer block, long damaged, int from, ByteBuffer part) {
+    int lost =
+        damaged == BlockChecksum.NONE
+            ? 0
+            : BlockChecksum.lostSectors(damaged, BlockChecksum.crc(block.clear(), 0))
+                & ~BlockChecksum.sectorsWithin(from, from + part.remaining());
+    block.clear().put(from, part, part.position(), part.remaining());
+    return BlockChecksum.isUnverified(damaged)
+        ? damaged
+        : BlockChecksum.of(BlockChecksum.crc(block, 0), lost);
   }
 
   /** Writes each run of sound blocks, and each run of damaged ones, in its own way. */
@@ -588,22 +607,21 @@ public final class ChecksummedFile implements ExtentFile {
   private void replaceSingly(ByteBuffer source, long position, BadSectors badSectors)
       throws IOException {
     inspector.providePage(position);
-    long[] after = checksumsAfter(source, position);
+    long[] after = new long[blocksIn(position, source.remaining())];
     int first = blockAt(position);
     for (int i = 0; i < after.length; i++) {
       long at = (long) (first + i) * BLOCK_BYTES;
       int from = (int) Math.max(0, position - at);
       int length = Math.min(BLOCK_BYTES - from, source.remaining());
       ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-      if (length < BLOCK_BYTES) {
-        rescueBlock(at, block);
-      }
+      long damaged =
+          length < BLOCK_BYTES ? readForReplay(at, block, badSectors) : BlockChecksum.NONE;
+      after[i] = patch(block, damaged, from, source.slice(source.position(), length));
       if (BlockChecksum.isDamaged(after[i])) {
         marks.noteDamaged(upkeep::flawedRegions);
         // First, or a crash could make its zeros look sound.
         checksums.putDurably(first + i, after[i]);
       }
-      block.clear().put(from, source, source.position(), length);
       source.position(source.position() + length);
       if (badSectors.attempt(() -> data.writeDurably(block.clear(), at))) {
         checksums.put(first + i, after[i]);
@@ -615,6 +633,16 @@ public final class ChecksummedFile implements ExtentFile {
       }
     }
     inspector.noteChanged(first, after);
+  }
+
+  /** A replay can't refuse its write, so the rest of a block that stays unreadable is lost. */
+  private long readForReplay(long position, ByteBuffer block, BadSectors badSectors)
+      throws IOException {
+    AtomicLong damaged = new AtomicLong();
+    return badSectors.attemptUntilTimeout(
+            () -> damaged.set(inspector.inspect(position, block, ReadSource.CACHE)))
+        ? damaged.get()
+        : rescueBlock(position, block);
   }
 
   private void replaceDamaged(ByteBuffer source, long position, long[] before, long[] after)
@@ -784,6 +812,21 @@ public final class ChecksummedFile implements ExtentFile {
     }
   }
 
+  /**
+   * Writes zeros to whole blocks of one span that have no owner, past the page cache, so that a
+   * failure fails no sync. The caller clears the blocks before their next use.
+   *
+   * @return false if they have a bad sector
+   */
+  public boolean testWrite(long position, int length) throws IOException {
+    prepare(position);
+    synchronized (locks.of(position)) {
+      forget(position, length);
+      return BadSectors.beside(disk.layer(), path)
+          .attempt(() -> data.writeDurably(Zeros.buffer(length), position));
+    }
+  }
+
   // ---- The file as a whole.
 
   @Override
@@ -814,7 +857,7 @@ public final class ChecksummedFile implements ExtentFile {
 
   @Override
   public void sync(long position, long length) throws IOException {
-    data.sync(position, length);
+    dataFile.sync(position, length);
   }
 
   @Override
@@ -829,7 +872,7 @@ public final class ChecksummedFile implements ExtentFile {
 
   @Override
   public void awaitWriteback(long position, long length) throws IOException {
-    data.awaitWriteback(position, length);
+    dataFile.awaitWriteback(position, length);
   }
 
   @Override

@@ -22,6 +22,8 @@ final class DataFile {
   /** Held during a sync, and until the store knows of its failure: Linux reports that only once. */
   private final Object syncing = new Object();
 
+  private volatile ChecksummedFile.FailedRanges failedRanges = spans -> {};
+
   DataFile(Path path, ExtentFile file, ChecksummedFileOpener disk) {
     this.path = path;
     this.file = file;
@@ -106,12 +108,45 @@ final class DataFile {
       try {
         file.sync();
       } catch (IOException e) {
-        disk.noteFailedSync(e);
-        throw e;
+        throw failed(e);
       }
       if (!disk.hasSyncFailed()) {
         unsynced.synced(spans);
       }
     }
+  }
+
+  /**
+   * Takes the same lock, since the file may sync all of itself instead. Flushes already sync a file
+   * one at a time, so this waits only for the rare sync of a reader or a trim.
+   */
+  void sync(long position, long length) throws IOException {
+    synchronized (syncing) {
+      try {
+        file.sync(position, length);
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+  }
+
+  /** Needs no lock, since it leaves a failure for the next sync to see as well. */
+  void awaitWriteback(long position, long length) throws IOException {
+    try {
+      file.awaitWriteback(position, length);
+    } catch (IOException e) {
+      failedRanges.failed(unsynced.all());
+      throw e;
+    }
+  }
+
+  void watchFailedSyncs(ChecksummedFile.FailedRanges listener) {
+    failedRanges = listener;
+  }
+
+  private IOException failed(IOException failure) {
+    disk.noteFailedSync(failure);
+    failedRanges.failed(unsynced.all());
+    return failure;
   }
 }

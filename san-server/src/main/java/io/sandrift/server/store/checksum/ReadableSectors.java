@@ -36,8 +36,14 @@ public record ReadableSectors(
    * @param sum the block's {@link BlockChecksum}
    * @param isShared whether a volume shows the block of a snapshot. Another copy of the volume may
    *     have a later write there.
+   * @param isUnreadable whether the disk has failed the read. Unlike a corrupt block, such a block
+   *     may come back.
    */
-  public record Flaw(long sum, boolean isShared) {}
+  public record Flaw(long sum, boolean isShared, boolean isUnreadable) {
+    public Flaw(long sum, boolean isShared) {
+      this(sum, isShared, false);
+    }
+  }
 
   public ReadableSectors {
     if (bytes.capacity() % BYTES != 0
@@ -125,6 +131,13 @@ public record ReadableSectors(
     return !damaged.equals(Zeros.buffer(damaged.remaining()))
         && BlockChecksum.matches(sum, BlockChecksum.crc(block, 0))
         && block.slice(behind, rest).equals(damaged.slice(behind, rest));
+  }
+
+  /** Whether the disk has failed to read a block in which another copy has lost a sector. */
+  public boolean mayYetRepair(ReadableSectors other) {
+    return flaws.entrySet().stream()
+        .filter(flaw -> flaw.getValue().isUnreadable)
+        .anyMatch(flaw -> !other.lost.get(flaw.getKey(), flaw.getKey() + IN_BLOCK).isEmpty());
   }
 
   /** Accepts the unverified blocks as good. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * Tracks the spans (2 MiB ranges) of an extent file that have changes which no sync has covered.
@@ -46,6 +47,12 @@ final class UnsyncedSpans {
 
   synchronized void synced(BitSet spans) {
     syncing.remove(spans);
+  }
+
+  synchronized BitSet all() {
+    BitSet spans = BitSet.valueOf(IntStream.range(0, WORDS).mapToLong(changed::get).toArray());
+    syncing.forEach(spans::or);
+    return spans;
   }
 
   synchronized boolean contains(int span) {

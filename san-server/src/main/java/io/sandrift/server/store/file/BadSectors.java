@@ -3,21 +3,34 @@ package io.sandrift.server.store.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Retries a failed read or write, and distinguishes a bad sector from a disk that fails as a whole.
  * Only a bad sector is a reason to declare data lost, since the failure of a whole disk may be
- * temporary.
- *
- * @param probe a scratch file on the same disk, used to test whether the disk works
+ * temporary. So may a bad sector, for which a start therefore waits a while. Safe for all threads.
  */
-public record BadSectors(FileLayer layer, Path probe) {
+public final class BadSectors {
   private static final int ATTEMPTS = 3;
   private static final int PAGE_BYTES = 4096;
 
   /** A read or write that can be repeated. */
   public interface Access {
     void run() throws IOException;
+  }
+
+  private final FileLayer layer;
+
+  /** A scratch file on the same disk, used to test whether the disk works. */
+  private final Path probe;
+
+  /** Guarded by this. */
+  private @Nullable Long firstWaitNanos;
+
+  private BadSectors(FileLayer layer, Path probe) {
+    this.layer = layer;
+    this.probe = probe;
   }
 
   /** For the disk of one of a store's files. */
@@ -44,6 +57,25 @@ public record BadSectors(FileLayer layer, Path probe) {
       }
     }
     return false;
+  }
+
+  /**
+   * As {@link #attempt}, for a start whose data are lost if the access fails. It keeps trying until
+   * a timeout, which all such calls of this object share.
+   */
+  public boolean attemptUntilTimeout(Access access) throws IOException {
+    while (!attempt(access)) {
+      if (!layer.awaitBadSectors(waited())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private synchronized Duration waited() {
+    long now = System.nanoTime();
+    firstWaitNanos = firstWaitNanos == null ? now : firstWaitNanos;
+    return Duration.ofNanos(now - firstWaitNanos);
   }
 
   /**

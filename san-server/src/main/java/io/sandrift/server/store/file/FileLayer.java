@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,16 @@ public interface FileLayer {
    * all such errors. Linux keeps one for each file, and gives it to the next sync of any process.
    */
   default boolean takeFileErrors(Path directory) throws IOException {
+    return false;
+  }
+
+  /**
+   * Waits before a start reads a bad sector again, which it would otherwise declare lost.
+   *
+   * @param waited since that start has met the first such sector
+   * @return false if the start has waited long enough
+   */
+  default boolean awaitBadSectors(Duration waited) {
     return false;
   }
 

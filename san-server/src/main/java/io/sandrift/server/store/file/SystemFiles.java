@@ -15,11 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,11 @@ import org.slf4j.LoggerFactory;
 
 /** The {@link FileLayer} that uses the operating system's real files. */
 public final class SystemFiles implements FileLayer {
+
+  /** How long a start tries bad sectors again. All of the disk's volumes wait meanwhile. */
+  private static final Duration BAD_SECTOR_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration BAD_SECTOR_PAUSE = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
   private static final int PAGE_BYTES = 4096;
 
@@ -152,6 +159,15 @@ public final class SystemFiles implements FileLayer {
     // Not getFileStore at once, which reads the table of all mounts to find its own.
     long bytes = directory.toFile().getUsableSpace();
     return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
+  }
+
+  @Override
+  public boolean awaitBadSectors(Duration waited) {
+    if (waited.compareTo(BAD_SECTOR_TIMEOUT) >= 0) {
+      return false;
+    }
+    LockSupport.parkNanos(BAD_SECTOR_PAUSE.toNanos());
+    return true;
   }
 
   private final class SystemFile implements ExtentFile {

@@ -152,7 +152,7 @@ record LogHeader(
   private static @Nullable LogHeader readCopy(ExtentFile file, long offset, BadSectors badSectors)
       throws IOException {
     ByteBuffer sector = ChecksummedSector.empty();
-    if (!badSectors.attempt(() -> file.readFromDisk(sector.clear(), offset))
+    if (!badSectors.attemptUntilTimeout(() -> file.readFromDisk(sector.clear(), offset))
         || !ChecksummedSector.isIntact(sector.clear())) {
       return null;
     }

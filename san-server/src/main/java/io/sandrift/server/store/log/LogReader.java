@@ -60,7 +60,8 @@ public final class LogReader {
     long expected = header.tail();
     int expectedSum = header.tailSum();
     for (long at = expected; at < header.tail() + header.ringBytes(); ) {
-      boolean isRead = read(at);
+      // Behind the end of an undamaged log, a bad sector costs nothing.
+      boolean isRead = at == expected || isDamaged ? read(at) : badSectors.attempt(readingOf(at));
       if (isRead && batch.isIntact(header, at)) {
         isDamaged |= at != expected;
         positions.add(at);
@@ -94,7 +95,11 @@ public final class LogReader {
 
   /** Returns false for a bad sector. */
   private boolean read(long position) throws IOException {
-    return badSectors.attempt(() -> batch.read(fromDisk, header, position));
+    return badSectors.attemptUntilTimeout(readingOf(position));
+  }
+
+  private BadSectors.Access readingOf(long position) {
+    return () -> batch.read(fromDisk, header, position);
   }
 
   /** Whether records may be missing. */

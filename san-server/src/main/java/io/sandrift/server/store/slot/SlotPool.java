@@ -9,6 +9,7 @@ import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.AioQueue;
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Zeros;
 import java.io.Closeable;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * without an owner count as freed; punching a hole that already exists writes nothing. The files
  * are truncated after the last slot that the index knows. Otherwise a slot could be assumed to hold
  * zeros, although it was filled by a write whose index entry a power cut has lost.
+ *
+ * <p>A slot that has failed its test after a failed sync is never used again; see {@link
+ * SuspectSlots}. It keeps its blocks, so that the file system gives them to no other slot.
  */
 public final class SlotPool implements Closeable {
 
@@ -51,6 +55,8 @@ public final class SlotPool implements Closeable {
   /** A shorter hole costs more than it gives back, and cuts the file into fragments. */
   private static final int SHORTEST_HOLE_BYTES = 32 * 1024;
 
+  private static final int TEST_BYTES = 256 * 1024;
+
   public static final int PREFETCH_BYTES = 1 << 20;
 
   private final ChecksummedFileOpener opener;
@@ -59,6 +65,8 @@ public final class SlotPool implements Closeable {
   private final int slotBytes;
   private final int slotsPerFile;
   private final Map<Integer, WrittenBlocks> written = new ConcurrentHashMap<>();
+
+  private final SuspectSlots suspects;
 
   /** The open files, by their index. Changed under this. */
   private final Map<Integer, ChecksummedFile> files = new ConcurrentHashMap<>();
@@ -112,6 +120,8 @@ public final class SlotPool implements Closeable {
     this.directory = directory;
     this.slotBytes = slotBytes;
     this.slotsPerFile = (int) (FileLayer.FILE_BYTES / slotBytes);
+    this.suspects =
+        new SuspectSlots(opener.layer(), directory.resolve("suspect-" + slotBytes / 1024 + "k"));
   }
 
   /** How many slots of a size a store has: whole files of them, whose numbers fit an int. */
@@ -141,10 +151,12 @@ public final class SlotPool implements Closeable {
    * @return the files that the last run may have left dirty
    */
   public Set<Integer> begin(BitSet owned) throws IOException {
-    int end = owned.length();
+    suspects.load();
+    int end = Math.max(owned.length(), suspects.limit());
     // In a set of its own, as a set never gives memory back: 60 TiB take 8 MB.
     BitSet unowned = owned.get(0, end);
     unowned.flip(0, end);
+    unowned.andNot(suspects.retired());
     synchronized (this) {
       fresh = end;
       freed.or(unowned);
@@ -304,6 +316,53 @@ public final class SlotPool implements Closeable {
       freedDataBytes -= (long) ((double) freedDataBytes * slots.cardinality() / freedSlots);
       freedSlots -= slots.cardinality();
     }
+  }
+
+  /** The first slot from this one on that must pass a {@link #test} before its reuse, or -1. */
+  public int nextSuspect(int from) {
+    return suspects.next(from);
+  }
+
+  /**
+   * Tests whether a slot from {@link #takeFreed} can be written. If not, it is retired, and must
+   * not come back. {@link #saveTests} must follow.
+   *
+   * @throws IOException if the whole disk fails
+   */
+  public boolean test(int slot) throws IOException {
+    boolean isSound = true;
+    try {
+      for (int at = 0; at < slotBytes; at += TEST_BYTES) {
+        isSound &= fileOf(slot).testWrite(position(slot) + at, Math.min(TEST_BYTES, slotBytes));
+      }
+    } catch (IOException e) {
+      if (!DiskSpace.isOutOfSpace(e)) {
+        throw e; // a full disk needs the slot's space, even untested
+      }
+    }
+    suspects.noteTested(slot, isSound);
+    if (!isSound) {
+      synchronized (this) {
+        freedSlots--;
+      }
+    }
+    return isSound;
+  }
+
+  public void saveTests() {
+    suspects.save();
+  }
+
+  private void noteFailedSync(int fileIndex, BitSet spans) {
+    long start = (long) fileIndex * slotsPerFile;
+    spans.stream()
+        .mapToLong(span -> (long) span * ChecksummedFile.SPAN_BYTES)
+        .forEach(
+            from -> {
+              long last = from + ChecksummedFile.SPAN_BYTES - 1;
+              suspects.add((int) (start + from / slotBytes), (int) (start + last / slotBytes + 1));
+            });
+    suspects.save();
   }
 
   /** Takes slots back that could not be cleared now. */
@@ -769,6 +828,7 @@ public final class SlotPool implements Closeable {
       file = opener.open(path(index));
       // On a full disk it is too late to ask.
       hasHoles = hasHoles && file.canPunch();
+      file.watchFailedSyncs(spans -> noteFailedSync(index, spans));
       openLimit = Math.max(openLimit, index + 1);
       dirtyRegions.put(index, writeback.add(file));
       files.put(index, file);
