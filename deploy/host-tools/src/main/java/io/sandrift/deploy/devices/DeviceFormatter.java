@@ -4,12 +4,19 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 
 /**
  * Formats a block device with XFS, optionally on LUKS, and mounts it. An interrupted run leaves
@@ -20,24 +27,91 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
   /**
+   * Overwrites the devices that aren't blank, all at once. That must precede their encryption,
+   * which would leave the former contents readable.
+   *
+   * @param devices as the user has seen them, and agreed to erase them
+   * @param progress takes lines for the user, on any thread
+   * @return the same devices, as they are now
+   */
+  public List<Device> overwrite(List<Device> devices, Consumer<String> progress)
+      throws IOException {
+    try (Closeable alone = files.lock()) {
+      List<Device> used = new ArrayList<>();
+      for (Device device : devices) {
+        requireUnchanged(device);
+        if (mayHavePlaintext(device)) {
+          used.add(device);
+        }
+      }
+      zeroTogether(used, progress);
+      List<Device> now = new ArrayList<>();
+      for (Device device : devices) {
+        now.add(used.contains(device) ? scanOverwritten(device) : device);
+      }
+      return now;
+    }
+  }
+
+  /** Even a former encrypted disk may, from before its encryption. */
+  private boolean mayHavePlaintext(Device device) throws IOException {
+    boolean isHalfEncrypted =
+        files.unfinished(device).isPresent()
+            && device.signatures().stream().anyMatch(Device.Signature::isLuks);
+    return !device.contents().isEmpty() && !isHalfEncrypted;
+  }
+
+  private void zeroTogether(List<Device> devices, Consumer<String> progress) throws IOException {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    List<CompletableFuture<Void>> runs = new ArrayList<>();
+    try {
+      for (Device device : devices) {
+        progress.accept(
+            "Overwriting %s with zeros, which takes a hard disk about 90 minutes for each TiB. After an interruption, repeat the command."
+                .formatted(device.path()));
+        forgetDisksOn(device);
+        wipe(device);
+        runs.add(CompletableFuture.runAsync(() -> zero(device, progress), threads));
+      }
+      CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new)).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof UncheckedIOException failure) {
+        throw failure.getCause();
+      }
+      throw e;
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private void zero(Device device, Consumer<String> progress) {
+    try {
+      new DeviceZeroing(tools, device).run(progress);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Device scanOverwritten(Device before) throws IOException {
+    tools.succeeds("udevadm", "settle"); // udev reads a device that was written
+    Device now = new DeviceScan(tools, files).named(before.path());
+    if (!now.use().isEmpty() || !now.signatures().isEmpty()) {
+      throw changed(before);
+    }
+    return now;
+  }
+
+  /**
    * @param device as the user has seen it, and agreed to erase it
-   * @param key to encrypt it with
+   * @param key to encrypt it with, after {@link #overwrite}
    * @param taken the mount points that the server knows
    */
   public FormattedDisk format(Device device, Optional<String> key, Set<Path> taken)
       throws IOException {
     DiskMounts mounts = new DiskMounts(tools, files);
     try (Closeable alone = files.lock()) {
-      if (!new DeviceScan(tools, files).named(device.path()).equals(device)) {
-        throw new CommandFailure(
-            ExitCode.CONFLICT,
-            device + " has changed meanwhile, and is left as it is; repeat the command");
-      }
-      for (FormattedDisk old : files.disks()) {
-        if (old.isOn(device)) {
-          mounts.forget(old);
-        }
-      }
+      requireUnchanged(device);
+      forgetDisksOn(device);
       int number = files.freeNumber(1, taken);
       FormattedDisk disk =
           new FormattedDisk(files.mountOf(number), UUID.randomUUID().toString(), key.isPresent());
@@ -79,6 +153,26 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
       files.add(disk);
       mounts.mount(disk, device);
       return disk;
+    }
+  }
+
+  private void requireUnchanged(Device device) throws IOException {
+    if (!new DeviceScan(tools, files).named(device.path()).equals(device)) {
+      throw changed(device);
+    }
+  }
+
+  private static CommandFailure changed(Device device) {
+    return new CommandFailure(
+        ExitCode.CONFLICT,
+        device + " has changed meanwhile, and is left as it is; repeat the command");
+  }
+
+  private void forgetDisksOn(Device device) throws IOException {
+    for (FormattedDisk old : files.disks()) {
+      if (old.isOn(device)) {
+        new DiskMounts(tools, files).forget(old);
+      }
     }
   }
 

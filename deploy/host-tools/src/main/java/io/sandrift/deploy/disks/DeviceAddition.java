@@ -148,9 +148,16 @@ final class DeviceAddition {
             ? Optional.empty()
             : disks.keyForNewDisks(options.keyFile.keys(), options.encrypts != null);
     disks.tools.require(key.isPresent());
-    for (Device device : plan.toFormat()) {
+    DeviceFormatter formatter = new DeviceFormatter(disks.tools, disks.files);
+    List<Device> devices =
+        key.isPresent() ? formatter.overwrite(plan.toFormat(), this::tell) : plan.toFormat();
+    if (!devices.equals(plan.toFormat())) {
+      // Overwriting may take a day, in which a rotation can retire the key.
+      key = disks.keyForNewDisks(options.keyFile.keys(), true);
+    }
+    for (Device device : devices) {
       tell((key.isPresent() ? "Encrypting and formatting " : "Formatting ") + device.path() + ".");
-      FormattedDisk disk = new DeviceFormatter(disks.tools, disks.files).format(device, key, taken);
+      FormattedDisk disk = formatter.format(device, key, taken);
       disks.handOver(disk);
       formatted.add(disk);
       // A rotation may have begun since the key was chosen.

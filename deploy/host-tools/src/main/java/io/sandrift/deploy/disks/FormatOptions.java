@@ -22,7 +22,10 @@ final class FormatOptions {
           "Put LUKS beneath the file system (default: if other disks of the cluster have it). In a cluster that encrypts, --no-encrypt agrees to readable data on these disks.")
   @Nullable Boolean encrypts;
 
-  @Option(names = "--wipe", description = "Erase the named devices even if they hold something.")
+  @Option(
+      names = "--wipe",
+      description =
+          "Erase the named devices even if they hold something. Before a device is encrypted, all of it is overwritten, which takes a hard disk hours.")
   boolean wipes;
 
   @Mixin Consent.Always consent = new Consent.Always();

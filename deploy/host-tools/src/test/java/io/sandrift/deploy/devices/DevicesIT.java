@@ -15,6 +15,7 @@ import io.sandrift.server.store.file.SystemFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("gate")
 class DevicesIT {
   private static final String KEY = "ab".repeat(32);
+  private static final long PLAINTEXT_AT = 100 << 20;
 
   @TempDir Path directory;
   private LoopMachine machine;
@@ -234,6 +236,50 @@ class DevicesIT {
     assertThat(machine.files.disks()).containsExactly(disk);
     assertThat(Files.getFileStore(machine.files.mountOf(1)).type()).isEqualTo("xfs");
     assertThat(machine.files.unfinished(scan())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aUsedDeviceLosesItsPlaintextBeforeItIsEncrypted(boolean makesHoles) throws IOException {
+    putPlaintext();
+    machine.fails = command -> !makesHoles && command.contains("--punch-hole");
+
+    assertThat(overwrite()).singleElement().matches(now -> now.contents().isEmpty());
+
+    assertThat(plaintext()).containsOnly(0);
+  }
+
+  @Test
+  void aDeviceThatIsHalfOverwrittenDoesNotLookBlank() throws IOException {
+    putPlaintext();
+    machine.cutsOffAfter = command -> command.contains("--punch-hole");
+    assertThatThrownBy(this::overwrite).hasCauseInstanceOf(LoopMachine.CutOff.class);
+    machine.cutsOffAfter = command -> false;
+
+    assertThatThrownBy(() -> plan(false)).hasMessageContaining("data of an unknown kind");
+    assertThat(overwrite()).singleElement().matches(now -> now.contents().isEmpty());
+  }
+
+  private void putPlaintext() throws IOException {
+    machine.run("mkfs.ext4", "-q", device);
+    try (RandomAccessFile file = new RandomAccessFile(device, "rwd")) {
+      file.seek(PLAINTEXT_AT);
+      file.writeBytes("secret");
+    }
+  }
+
+  private byte[] plaintext() throws IOException {
+    byte[] found = new byte[6];
+    try (RandomAccessFile file = new RandomAccessFile(device, "r")) {
+      file.seek(PLAINTEXT_AT);
+      file.readFully(found);
+    }
+    return found;
+  }
+
+  private List<Device> overwrite() throws IOException {
+    return new DeviceFormatter(machine.tools, machine.files)
+        .overwrite(plan(true).toFormat(), line -> {});
   }
 
   @Test
