@@ -201,7 +201,7 @@ def two_machines():
         interrupt_after(steps)
         a.run("disk rotate-key", -signal.SIGKILL, interruptible())
         assert boots(a.etc, a.devices)
-    assert "on b" in a.run("disk rotate-key") and "stolen since then" in transcript[-1]
+    assert "on b" in a.run("disk rotate-key")
     assert boots(a.etc, a.devices) and not any(a.accepts(old))
     assert status(a)["servers"][1] == {"name": "b", "rotated": False, "oldKeyDisks": ["d1"]}
     until(lambda: "DiskKeyOld" in a.ask("cluster alerts"), 120, "the alert")
@@ -212,9 +212,10 @@ def two_machines():
     join(b, a)
     assert b.accepts(old) == [True] and boots(b.etc, b.devices)
     unfinished = (b.cluster / "disk-keys").read_text()
-    assert json.loads(b.run("disk rotate-key -o json"))["finished"]
+    assert "may know the key" in b.run("disk rotate-key", 4) and b.accepts(old) == [True]
+    assert json.loads(b.run("disk rotate-key --keep-authority -o json"))["finished"]
     assert b.accepts(old) == [False] and boots(b.etc, b.devices)
-    assert "Done" in a.run("disk rotate-key") and "No key is made" in transcript[-1]
+    assert "add --new" in a.run("disk rotate-key", 4)
     assert "State rotated" in a.ask("disk key-status")
     until(lambda: "DiskKeyOld" not in a.ask("cluster alerts"), 120, "the end of the alert")
     host.stop()

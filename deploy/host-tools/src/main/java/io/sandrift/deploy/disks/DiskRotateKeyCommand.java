@@ -5,6 +5,7 @@ import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.server.node.member.DiskKeyExposure;
 import io.sandrift.server.node.member.DiskKeyRotation;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.member.KeyRotation;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import picocli.CommandLine.Command;
@@ -47,7 +49,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "1:a disk of this machine may still accept the old key, or ZooKeeper doesn't answer",
       "3:no disk is encrypted",
-      "4:the new key must be saved first, or no key may be made now",
+      "4:the new key must be saved first, no key may be made now, or the key needs --new",
       "6:this user may not do it"
     },
     footer = {"  sandrift disk rotate-key", "  sandrift disk rotate-key --new"})
@@ -62,7 +64,7 @@ final class DiskRotateKeyCommand implements Runnable {
   @Option(
       names = "--keep-authority",
       description =
-          "Make the key although a machine has left since the last 'cluster rotate-keys'. Whoever has that machine's system disk may be able to read the new key.")
+          "Make or use the new key although a machine has left. Give this only if that machine's system disk is safe, since whoever has it may know the new key.")
   private boolean keepsAuthority;
 
   @Mixin private OutputOption output = new OutputOption();
@@ -95,12 +97,16 @@ final class DiskRotateKeyCommand implements Runnable {
             ExitCode.NOT_FOUND,
             "this cluster has no disk key; 'sandrift disk add --encrypt' makes one");
       }
-      if (known.rotation() == null || wantsNewKey) {
-        requireReady(client, server);
-        known.beginRotation(client, Instant.now());
+      EnsembleState ensemble = LocalMachine.require(new RosterZnodes(client));
+      DiskKeyRotation earlier = wantsNewKey ? null : known.rotation();
+      if (earlier == null) {
+        requireReady(client, ensemble, server);
+        DiskKeyRotation begun = known.beginRotation(client, Instant.now()).rotation();
+        DiskKeyExposure.note(client, Objects.requireNonNull(begun), ensemble.roster());
         local.tell("Made a new disk key.");
       } else {
-        local.tell(describeReuse(known.rotation()));
+        requireSecret(client, ensemble, earlier);
+        local.tell("Continuing with the key of %s.".formatted(earlier.startedAt()));
       }
       // The lock keeps other runs here from reporting, so no later rotation can retire the key
       // that this run is giving the disks.
@@ -110,16 +116,20 @@ final class DiskRotateKeyCommand implements Runnable {
     }
   }
 
-  /** Keeps an administrator from taking an earlier rotation for the answer to a later theft. */
-  private static String describeReuse(DiskKeyRotation rotation) {
-    return rotation.finishedAt() == null
-        ? "Continuing with the key of %s. A machine that was stolen since then knows it; in that case, start again with --new."
-            .formatted(rotation.startedAt())
-        : "No key is made, because the key was changed before; this only checks the disks. To change it again, add --new.";
+  private void requireSecret(
+      CuratorFramework client, EnsembleState ensemble, DiskKeyRotation rotation) {
+    if (keepsAuthority) {
+      DiskKeyExposure.note(client, rotation, ensemble.roster());
+      return;
+    }
+    boolean isExposed = DiskKeyExposure.isPossible(client, rotation, ensemble.roster());
+    Optional<String> obstacle = new KeyReuseCheck(ensemble, rotation, isExposed).obstacle();
+    if (obstacle.isPresent()) {
+      throw new CommandFailure(ExitCode.CONFLICT, "no disk was changed: " + obstacle.get());
+    }
   }
 
-  private void requireReady(CuratorFramework client, ServerDisks server) {
-    EnsembleState ensemble = LocalMachine.require(new RosterZnodes(client));
+  private void requireReady(CuratorFramework client, EnsembleState ensemble, ServerDisks server) {
     boolean trustsFormer =
         !keepsAuthority && !RevokedMachines.includeAllFormer(client, ensemble.roster());
     Optional<String> obstacle =
@@ -152,6 +162,7 @@ final class DiskRotateKeyCommand implements Runnable {
           "server %s is leaving the cluster, or doesn't know of the new key yet; see 'sandrift disk key-status', then repeat without --new"
               .formatted(server.server()));
     }
+    DiskKeyRotation before = keys.rotation();
     DiskKeyRotation rotation =
         DiskKeys.report(
                 client, newKey, server.server(), result.failures().keySet(), servers, Instant.now())
@@ -172,6 +183,15 @@ final class DiskRotateKeyCommand implements Runnable {
     if (rotation == null || !rotation.leadsTo(newKey)) {
       throw new CommandFailure(
           ExitCode.CONFLICT, "another key was made meanwhile; repeat without --new");
+    }
+    if (before != null
+        && before.finishedAt() != null
+        && before.waitingAmong(List.of(server.server())).isEmpty()) {
+      // Success could be taken for a new key.
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "no key was made: the change of %s is finished, and this machine's disks have that key; to change it again, add --new"
+              .formatted(rotation.startedAt()));
     }
     print(result, rotation, rotation.waitingAmong(servers));
   }

@@ -28,7 +28,7 @@ public record RevokedMachines(int count) {
   }
 
   /** Machines are numbered from one, and no number is used twice. */
-  private static int departures(Roster roster) {
+  static int departures(Roster roster) {
     return roster.nextNumber() - 1 - roster.machines().size();
   }
 

@@ -205,6 +205,32 @@ class DiskKeyRotationTest {
         .isFalse();
   }
 
+  @Test
+  void aMachineThatLeavesAfterAKeyWasMadeKnowsItWhateverTheAuthority() {
+    DiskKeyRotation rotation = DiskKeys.read(zookeeper).rotation();
+    DiskKeyExposure.note(zookeeper, rotation, rosterWithDepartures(1));
+    assertThat(DiskKeyExposure.isPossible(zookeeper, rotation, rosterWithDepartures(1))).isFalse();
+
+    RevokedMachines.note(zookeeper, rosterWithDepartures(2));
+
+    assertThat(DiskKeyExposure.isPossible(zookeeper, rotation, rosterWithDepartures(2))).isTrue();
+  }
+
+  @Test
+  void anyFormerMachineMayKnowAKeyThatThePreviousReleaseHasMade() {
+    DiskKeys keys = DiskKeys.read(zookeeper);
+    DiskKeyExposure.note(zookeeper, keys.rotation(), rosterWithDepartures(1));
+
+    DiskKeyRotation next = keys.beginRotation(zookeeper, NOW).rotation();
+
+    assertThat(DiskKeyExposure.isPossible(zookeeper, next, rosterWithDepartures(1))).isTrue();
+  }
+
+  private static Roster rosterWithDepartures(int count) {
+    Machine first = new Machine(1, "a", "192.0.2.1", "", false, "", false);
+    return new Roster(2 + count, List.of(first), List.of());
+  }
+
   private void save() throws IOException {
     DiskKeys.noteSaved(a, DiskKeys.stored(a));
     DiskKeys.synchronize(zookeeper, a, 1);
