@@ -1,5 +1,7 @@
 package io.sandrift.server.drives;
 
+import static io.sandrift.server.hosting.HostingServer.UNSURE_WAIT;
+
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +85,7 @@ final class ClusterScenario implements Scenario {
         case 0, 1 -> cutOnce();
         case 2 -> cutBeforeFlush();
         case 3 -> drain();
+        case 4 -> rotWhileCopiesAreLate();
         default -> storm(new FaultMix(random, faults, rot, !site.isWriteThrough));
       }
     }
@@ -209,6 +213,54 @@ final class ClusterScenario implements Scenario {
       host.run(List.of(new Command(Kind.WRITE, Host.UNIT / ExpectedData.SECTOR - 64, 128, true)));
     }
     endStorm();
+  }
+
+  /**
+   * Cuts the power of all copies, and damages blocks of one. That one starts first, and the host
+   * uses it while the others return one by one. They have every block, so nothing is excused.
+   */
+  private void rotWhileCopiesAreLate() {
+    List<Machine> late = new ArrayList<>(site.holders());
+    if (late.size() == 1 || logIn().isEmpty()) {
+      return;
+    }
+    int first = random.nextInt(Host.SECTORS / 2);
+    host.run(List.of(new Command(Kind.WRITE, first, Host.SECTORS / 2, true)));
+    if (!host.flush() || !isWhole(site.map())) {
+      return;
+    }
+    site.setStormy(true);
+    Collections.shuffle(late, random);
+    late.forEach(Machine::stayAway);
+    Machine early = late.remove(0);
+    SilentDamage.cutPower(site, early, random);
+    early.comeBack();
+    useWhileDegraded(UNSURE_WAIT.multipliedBy(2 + random.nextInt(2)));
+    for (Machine machine : late) {
+      machine.comeBack();
+      if (random.nextBoolean()) {
+        for (Drive drive : machine.drives) {
+          armOnce(drive, new Drive.Trap(Fault.READS_FAIL, file -> file.startsWith("extents"), 0));
+        }
+      }
+      useWhileDegraded(Duration.ofSeconds(random.nextInt(3)));
+    }
+    endStorm();
+  }
+
+  /** Reads much, and writes single sectors, which leave the rest of their blocks as they are. */
+  private void useWhileDegraded(Duration time) {
+    int page = DriveFile.PAGE / ExpectedData.SECTOR;
+    for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; ) {
+      site.requireNoFailure();
+      if (logIn().isPresent()) {
+        int sectors = FaultMix.pick(random, List.of(1, page, 16 * page, 64 * page));
+        Kind kind = sectors <= page && random.nextBoolean() ? Kind.WRITE : Kind.READ;
+        int first = random.nextInt(Host.SECTORS / sectors) * sectors;
+        host.run(List.of(new Command(kind, first, sectors, true)));
+      }
+      Machine.pause(Duration.ofMillis(30));
+    }
   }
 
   private static void armOnce(Drive drive, Drive.Trap trap) {

@@ -61,6 +61,11 @@ final class Machine {
     isAway = true;
   }
 
+  /** Lets a server that stays away start again. */
+  void comeBack() {
+    isAway = false;
+  }
+
   /** The server, if it has started and not ended. */
   Optional<ServerProcess> running() {
     return Optional.ofNullable(process).filter(ServerProcess::isUp);

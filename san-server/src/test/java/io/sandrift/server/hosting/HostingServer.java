@@ -55,7 +55,7 @@ import org.apache.curator.framework.CuratorFramework;
  */
 public final class HostingServer implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration UNSURE_WAIT = Duration.ofSeconds(3);
+  public static final Duration UNSURE_WAIT = Duration.ofSeconds(3);
 
   /**
    * What the servers of a cluster share.
