@@ -19,14 +19,28 @@ import org.jspecify.annotations.Nullable;
  */
 record CopiedPart(HistoryPart history, HistoryPart.@Nullable Place next, int bytesSoFar)
     implements Content {
-  static final CopiedPart EMPTY_UNIT = received(0, List.of(Unpooled.EMPTY_BUFFER), false);
+  static final CopiedPart EMPTY_UNIT =
+      received(0, List.of(Unpooled.EMPTY_BUFFER), false, List.of());
 
-  static CopiedPart received(int firstGrain, List<ByteBuf> grains, boolean isCompressed) {
+  static CopiedPart received(
+      int firstGrain,
+      List<ByteBuf> grains,
+      boolean isCompressed,
+      List<HistoryPart.UnverifiedBlock> unverified) {
     return new CopiedPart(
         new HistoryPart(
-            firstGrain, grains.stream().map(GrainHistory::of).toList(), List.of(), isCompressed),
+            firstGrain, grains.stream().map(GrainHistory::of).toList(), unverified, isCompressed),
         null,
         0);
+  }
+
+  /** The history with its unverified blocks, in buffers that stay valid until they are released. */
+  HistoryPart retainedHistory() {
+    return new HistoryPart(
+        history.firstGrain(),
+        history.retained().grains(),
+        history.doubts(),
+        history.isCompressed());
   }
 
   boolean isEmptyUnit() {
@@ -41,6 +55,11 @@ record CopiedPart(HistoryPart history, HistoryPart.@Nullable Place next, int byt
   @Override
   public boolean isDamaged() {
     return history.isDamaged();
+  }
+
+  @Override
+  public boolean hasUnverified() {
+    return !history.doubts().isEmpty();
   }
 
   @Override

@@ -326,6 +326,11 @@ final class DiskReplicaStorage implements ReplicaStorage {
   }
 
   @Override
+  public boolean mayHaveUnverified() {
+    return store.location().disk().store().damage().unverifiedBlocks() > 0;
+  }
+
+  @Override
   public boolean isFull() {
     return store.extents().isFull();
   }
@@ -390,7 +395,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
         || part.history().endGrain() > endInUnit(range)) {
       then.accept(Written.FAILED);
     } else {
-      HistoryPart history = part.history().retained();
+      HistoryPart history = part.retainedHistory();
       boolean isMember = isInSync.getAsBoolean();
       change(
           range,

@@ -10,7 +10,9 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ChecksumKind;
+import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.volume.lineage.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +58,9 @@ final class MessageCodec {
   private static final int SKIP = 40;
 
   /**
-   * As {@link #COPY}, with several grains. Their lengths come before their bytes. A last byte of 1
-   * says that the source has the unit compressed; release 0.7 ignores it.
+   * As {@link #COPY}, with several grains. Their lengths come before their bytes. A byte of 1 may
+   * follow, which says that the source has the unit compressed, and then the list of unverified
+   * blocks, which release 0.8 ignores.
    */
   private static final int COPY_RUN = 41;
 
@@ -161,7 +164,8 @@ final class MessageCodec {
   }
 
   private static ByteBuf encodeCopy(Message.Write write, HistoryPart part) {
-    boolean isRun = part.grains().size() > 1 || part.isCompressed();
+    boolean hasTrailer = part.isCompressed() || !part.doubts().isEmpty();
+    boolean isRun = part.grains().size() > 1 || hasTrailer;
     ByteBuf out = beginWrite(isRun ? COPY_RUN : COPY, write, 0).writeShort(part.firstGrain());
     if (isRun) {
       WireFields.putList(
@@ -169,10 +173,29 @@ final class MessageCodec {
     }
     List<ByteBuf> buffers = new ArrayList<>(List.of(out));
     part.retained().grains().forEach(grain -> buffers.add(grain.bytes()));
-    if (part.isCompressed()) {
-      buffers.add(ByteBufAllocator.DEFAULT.directBuffer(1).writeBoolean(true));
+    if (hasTrailer) {
+      ByteBuf trailer = ByteBufAllocator.DEFAULT.directBuffer().writeBoolean(part.isCompressed());
+      if (!part.doubts().isEmpty()) {
+        WireFields.putList(trailer, part.doubts(), MessageCodec::putUnverified);
+      }
+      buffers.add(trailer);
     }
     return Unpooled.wrappedBuffer(buffers.toArray(ByteBuf[]::new));
+  }
+
+  private static void putUnverified(ByteBuf out, HistoryPart.UnverifiedBlock block) {
+    out.writeLong(block.layer().branch()).writeLong(block.layer().number());
+    out.writeInt(block.offset()).writeLong(block.sum());
+  }
+
+  private static HistoryPart.UnverifiedBlock unverified(ByteBuf in) {
+    HistoryPart.UnverifiedBlock block =
+        new HistoryPart.UnverifiedBlock(
+            new LayerKey(in.readLong(), in.readLong()), in.readInt(), in.readLong());
+    if (block.offset() < 0 || !BlockChecksum.isUnverified(block.sum())) {
+      throw new IllegalArgumentException("this is no unverified block: " + block);
+    }
+    return block;
   }
 
   private static ByteBuf beginWrite(int kind, Message.Write write, int dataBytes) {
@@ -268,12 +291,13 @@ final class MessageCodec {
     RequestId id = in.readBoolean() ? WireFields.id(in) : null;
     Content content =
         switch (kind) {
-          case COPY -> CopiedPart.received(in.readUnsignedShort(), List.of(in), false);
+          case COPY -> CopiedPart.received(in.readUnsignedShort(), List.of(in), false, List.of());
           case COPY_RUN ->
               CopiedPart.received(
                   in.readUnsignedShort(),
                   WireFields.list(in, ByteBuf::readInt).stream().map(in::readSlice).toList(),
-                  in.isReadable() && in.readBoolean());
+                  in.isReadable() && in.readBoolean(),
+                  in.isReadable() ? WireFields.list(in, MessageCodec::unverified) : List.of());
           case REPAIR -> SalvagedSectors.read(in);
           default -> payload(range, in);
         };

@@ -102,8 +102,29 @@ final class ReplicatedPartition implements Stage {
     } else if (request.offset() + request.length() > store.layout().unitBytes()) {
       request.end(IoStatus.SPLIT);
     } else {
-      onLoop(request, () -> change(primaryRole, request));
+      onLoop(request, () -> verifyAndChange(primaryRole, request));
     }
+  }
+
+  /** See {@link PrimaryRole#verify}. Replicas in sync get the write, and so need no such care. */
+  private void verifyAndChange(PrimaryRole primaryRole, BlockRequest request) {
+    Range range = copy.rangeOf(request);
+    if (range.isWholeBlocks()
+        || replica.entry().inSync().size() == replica.entry().replicas().size()) {
+      change(primaryRole, request);
+      return;
+    }
+    request.leaveThread();
+    primaryRole.verify(
+        range.partialBlocks(),
+        request.viewNumber(),
+        outcome -> {
+          if (outcome == RequestOutcome.DONE) {
+            change(primaryRole, request);
+          } else {
+            endAfterTurn(request, status(outcome));
+          }
+        });
   }
 
   /**
@@ -151,7 +172,7 @@ final class ReplicatedPartition implements Stage {
             answerRead(primaryRole, same, status);
           }
         });
-    request.setReportsUnverified(!isRepaired);
+    request.setReportsUnverified(true);
     store.location().disk().read(store.extents(), request);
   }
 

@@ -3,11 +3,16 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.sandrift.server.replication.protocol.SalvagedRange;
+import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
+import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * The sectors of a damaged range that one replica can still read in one view (a volume, snapshot or
@@ -17,6 +22,7 @@ import java.util.function.IntFunction;
  * sectors.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
+  private static final int SECTORS_IN_BLOCK = BlockChecksum.BLOCK_BYTES / ReadableSectors.BYTES;
 
   /** Throws as {@link WireFields} does. */
   static SalvagedSectors read(ByteBuf in) {
@@ -65,6 +71,42 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   }
 
   @Override
+  public IntStream unverifiedBlocks() {
+    return sectors.doubted().stream()
+        .filter(sector -> sector % SECTORS_IN_BLOCK == 0)
+        .map(sector -> sector * ReadableSectors.BYTES);
+  }
+
+  @Override
+  public Unchanged unchangedAt(int offset) {
+    ReadableSectors.Flaw flaw = sectors.flaws().get(offset / ReadableSectors.BYTES);
+    long sum = flaw == null ? BlockChecksum.NONE : flaw.sum();
+    if (BlockChecksum.isWithheld(sum)) {
+      return Unchanged.SINCE_ALL_WERE_IN_SYNC;
+    }
+    return BlockChecksum.isStale(sum) ? Unchanged.SINCE_POWER_CUT : Unchanged.UNKNOWN;
+  }
+
+  @Override
+  public SalvagedRange withhold(IntStream offsets) {
+    Map<Integer, ReadableSectors.Flaw> flaws = new HashMap<>(sectors.flaws());
+    offsets.forEach(
+        offset ->
+            flaws.computeIfPresent(
+                offset / ReadableSectors.BYTES,
+                (first, flaw) ->
+                    new ReadableSectors.Flaw(BlockChecksum.withheld(flaw.sum()), flaw.isShared())));
+    return new SalvagedSectors(
+        view, new ReadableSectors(sectors.bytes(), sectors.lost(), sectors.doubted(), flaws));
+  }
+
+  @Override
+  public boolean isUnreadable(int offset) {
+    int first = offset / ReadableSectors.BYTES;
+    return sectors.lost().get(first) && Zeros.isAll(sectors.block(first));
+  }
+
+  @Override
   public SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency) {
     return new SalvagedSectors(
         view, sectors.withOutdated(((SalvagedSectors) old).sectors, recency));
@@ -82,6 +124,26 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
 
   @Override
   public SalvagedRange with(SalvagedRange other) {
-    return new SalvagedSectors(view, sectors.with(((SalvagedSectors) other).sectors));
+    ReadableSectors theirs = ((SalvagedSectors) other).sectors;
+    ReadableSectors both = sectors.with(theirs);
+    other.unverifiedBlocks().forEach(offset -> takeIfUncontested(both, theirs, offset));
+    return new SalvagedSectors(view, both);
+  }
+
+  /**
+   * Replaces a lost block whose checksum is lost too with another replica's unverified block, which
+   * stays unverified. Nothing speaks against that block.
+   */
+  private static void takeIfUncontested(ReadableSectors into, ReadableSectors theirs, int offset) {
+    int first = offset / ReadableSectors.BYTES;
+    int end = first + SECTORS_IN_BLOCK;
+    ReadableSectors.Flaw flaw = into.flaws().get(first);
+    if (flaw != null
+        && BlockChecksum.isVoid(flaw.sum())
+        && into.lost().nextClearBit(first) >= end) {
+      into.block(first).put(theirs.block(first));
+      into.lost().clear(first, end);
+      into.doubted().set(first, end);
+    }
   }
 }

@@ -281,6 +281,17 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
+  public void awaitsReplica(PartitionId partition, ServerId server) {
+    LOG.warn(
+        "partition {} of volume {} has blocks that can't be verified here, so hosts can't read them"
+            + " until the copy at {} answers; start that server, or if its data are gone for good,"
+            + " run 'sandrift server remove' or 'sandrift disk remove'",
+        partition.number(),
+        partition.volume(),
+        server);
+  }
+
+  @Override
   public void wentOutOfService(PartitionId partition, String flaw) {
     FaultHandler.report(
         "This server's copy of partition "

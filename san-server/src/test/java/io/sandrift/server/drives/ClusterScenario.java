@@ -3,6 +3,7 @@ package io.sandrift.server.drives;
 import static io.sandrift.server.hosting.HostingServer.UNSURE_WAIT;
 
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.drives.Host.Command;
@@ -26,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A randomized fault test of a volume with one to three replicas on simulated machines. It
@@ -233,9 +236,17 @@ final class ClusterScenario implements Scenario {
     Collections.shuffle(late, random);
     late.forEach(Machine::stayAway);
     Machine early = late.remove(0);
-    SilentDamage.cutPower(site, early, random);
+    boolean hasChecksums = SilentDamage.cutPower(site, early, random);
+    // A write to the volume would hide that a snapshot's block without a checksum is unchanged.
+    boolean writes = hasChecksums || snapshots.isEmpty();
     early.comeBack();
-    useWhileDegraded(UNSURE_WAIT.multipliedBy(2 + random.nextInt(2)));
+    useWhileDegraded(UNSURE_WAIT.multipliedBy(2 + random.nextInt(2)), writes);
+    if (snapshots.isEmpty()
+        && logIn().isPresent()
+        && host.unreadableBlocks() < Host.SIZE / DriveFile.PAGE) {
+      site.met(early, Fault.KILL, early.id + ", which has met all its bad blocks");
+      useWhileDegraded(UNSURE_WAIT, writes);
+    }
     for (Machine machine : late) {
       machine.comeBack();
       if (random.nextBoolean()) {
@@ -243,19 +254,19 @@ final class ClusterScenario implements Scenario {
           armOnce(drive, new Drive.Trap(Fault.READS_FAIL, file -> file.startsWith("extents"), 0));
         }
       }
-      useWhileDegraded(Duration.ofSeconds(random.nextInt(3)));
+      useWhileDegraded(Duration.ofSeconds(random.nextInt(3)), writes);
     }
     endStorm();
   }
 
-  /** Reads much, and writes single sectors, which leave the rest of their blocks as they are. */
-  private void useWhileDegraded(Duration time) {
+  /** Reads much, and may write single blocks or sectors. */
+  private void useWhileDegraded(Duration time, boolean writes) {
     int page = DriveFile.PAGE / ExpectedData.SECTOR;
     for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; ) {
       site.requireNoFailure();
       if (logIn().isPresent()) {
         int sectors = FaultMix.pick(random, List.of(1, page, 16 * page, 64 * page));
-        Kind kind = sectors <= page && random.nextBoolean() ? Kind.WRITE : Kind.READ;
+        Kind kind = writes && sectors <= page && random.nextBoolean() ? Kind.WRITE : Kind.READ;
         int first = random.nextInt(Host.SECTORS / sectors) * sectors;
         host.run(List.of(new Command(kind, first, sectors, true)));
       }
@@ -404,6 +415,7 @@ final class ClusterScenario implements Scenario {
         "all data that a sound drive had",
         () -> {
           reclaimMemory();
+          removeDeadDrives();
           return logIn().isPresent()
               && (site.excusedBlocks() > 0 || host.flush())
               && host.unreadableBlocks() <= site.excusedBlocks()
@@ -423,6 +435,16 @@ final class ClusterScenario implements Scenario {
                 .flatMap(its -> its.running().stream())
                 .noneMatch(ServerProcess::keepsOldData));
     return true;
+  }
+
+  /** As an administrator does, so that no unverified block waits for their copies. */
+  private void removeDeadDrives() {
+    Set<ServerId> gone =
+        site.holders().stream()
+            .filter(machine -> machine.drives.stream().anyMatch(Drive::isDead))
+            .map(machine -> machine.id)
+            .collect(Collectors.toSet());
+    site.holders().forEach(its -> its.running().ifPresent(run -> run.server().noteLeft(gone)));
   }
 
   private boolean isReadable(String snapshot) {

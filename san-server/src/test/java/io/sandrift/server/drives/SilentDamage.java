@@ -26,8 +26,11 @@ final class SilentDamage {
 
   private SilentDamage() {}
 
-  /** Cuts the power of all copies, after the kernels have written everything back. */
-  static void cutPower(SimulatedSite site, Machine damaged, Random random) {
+  /**
+   * Cuts the power of all copies, after the kernels have written everything back. Returns whether
+   * the checksums were kept.
+   */
+  static boolean cutPower(SimulatedSite site, Machine damaged, Random random) {
     Checksums checksums =
         FaultMix.pick(
             random, List.of(Checksums.KEPT, Checksums.KEPT, Checksums.GARBLED, Checksums.ZEROED));
@@ -43,6 +46,7 @@ final class SilentDamage {
       }
       site.story.tell("blocks of %s have rotted; its checksums are %s", damaged.id, checksums);
     }
+    return checksums == Checksums.KEPT;
   }
 
   private static void change(Machine machine, String prefix, Consumer<DriveFile> change) {

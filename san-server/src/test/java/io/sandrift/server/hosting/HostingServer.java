@@ -45,6 +45,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -183,6 +184,11 @@ public final class HostingServer implements AutoCloseable {
 
   public InternalDisks.Disk logIn(Volume volume, SnapshotPoint snapshot) {
     return new InternalDisks(hosting, online, io::next).open(volume, snapshot, "reader");
+  }
+
+  /** Tells it which servers an administrator has removed. */
+  public void noteLeft(Set<ServerId> servers) {
+    replication.noteLeft(servers);
   }
 
   /** Hands its partitions over, as at the beginning of an orderly stop. */

@@ -18,8 +18,11 @@ import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestIds;
+import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionState;
@@ -71,7 +74,8 @@ class CodecTest {
             14,
             13,
             new Range(0, 1 << 20),
-            CopiedPart.received(3, List.of(Unpooled.copyInt(1, 2), Unpooled.copyInt(3)), false),
+            CopiedPart.received(
+                3, List.of(Unpooled.copyInt(1, 2), Unpooled.copyInt(3)), false, List.of()),
             null),
         new Message.Complete(PARTITION, LINK, ENTRY, ids),
         new Message.AskReadLease(PARTITION, LINK, true),
@@ -136,8 +140,23 @@ class CodecTest {
         .isEqualTo(copyOfOneGrain(false));
   }
 
+  @Test
+  void aCopiedBlockThatIsUnverifiedArrivesAsSuch() {
+    List<HistoryPart.UnverifiedBlock> blocks =
+        List.of(new HistoryPart.UnverifiedBlock(new LayerKey(1, 2), 4096, BlockChecksum.LOST));
+    CopiedPart part = CopiedPart.received(0, List.of(Unpooled.copyInt(1, 2)), false, blocks);
+
+    Message arrived =
+        MessageCodec.decode(
+            sent(new Message.Write(PARTITION, LINK, 14, 13, new Range(0, 1 << 20), part, null)));
+
+    assertThat(((CopiedPart) ((Message.Write) arrived).content()).history().doubts())
+        .isEqualTo(blocks);
+  }
+
   private static Message copyOfOneGrain(boolean isCompressed) {
-    CopiedPart part = CopiedPart.received(3, List.of(Unpooled.copyInt(1, 2)), isCompressed);
+    CopiedPart part =
+        CopiedPart.received(3, List.of(Unpooled.copyInt(1, 2)), isCompressed, List.of());
     return new Message.Write(PARTITION, LINK, 14, 13, new Range(0, 1 << 20), part, null);
   }
 

@@ -16,6 +16,11 @@ public interface Content {
     return false;
   }
 
+  /** Whether some of those blocks are unverified. They stay so where the content is written. */
+  default boolean hasUnverified() {
+    return false;
+  }
+
   /** Whether the content is a hole: writing it frees space, and normally allocates none. */
   default boolean isEmpty() {
     return false;

@@ -192,6 +192,9 @@ final class GrainCopier {
         // Between two parts the member's snapshots may be inconsistent, and an in-sync member could
         // take over at that moment. So it must be removed from the in-sync set first.
         fail();
+      } else if (member.isCounted() && content.hasUnverified()) {
+        // The member may have the right blocks. Its resync asks for them before it overwrites them.
+        fail();
       } else if (mode == Mode.IF_EMPTY && !content.isEmpty() && content.isLastPart()) {
         // A grain of several parts is sent to its end, since its first part has pinned its layers.
         then.ended(Result.NOT_SENT, null);

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.SalvagedRange.Unchanged;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
@@ -15,9 +16,13 @@ import java.util.Set;
  *
  * <p>The resync bitmap is too coarse for that: it works by grains, and includes the writes of a
  * replica's last minute in sync. This record is exact. It covers the replicas that fell out of sync
- * during this primary's term or with its takeover, and is discarded when the term ends.
+ * during this primary's term or with its takeover, and is discarded when the term ends. What it
+ * shows of an unverified block is therefore {@linkplain SalvagedRange#withhold stored}.
  */
 final class MissedWrites {
+
+  /** A block of the primary's replica. */
+  record Block(long offset, Unchanged unchanged) {}
 
   private final Replica replica;
   private final Map<ServerId, ChangedBlocks> missed = new HashMap<>();
@@ -55,6 +60,36 @@ final class MissedWrites {
     }
   }
 
+  /** Whether it knows something that the next term wouldn't. */
+  boolean coversAnyReplica() {
+    return !missed.isEmpty();
+  }
+
+  /**
+   * Whether the {@link #recency} of a server's block could be known, once that server answers.
+   * Otherwise its answer could change nothing, and no repair needs to wait for it.
+   */
+  boolean mayBeCurrent(ServerId server, Block block, List<Answer.Salvaged> members) {
+    return hasMissedNothing(server, block)
+        || block.unchanged == Unchanged.SINCE_ALL_WERE_IN_SYNC
+        || !isMarked(block)
+        || members.stream().anyMatch(member -> !member.isMarked());
+  }
+
+  /**
+   * Whether this term shows that a server has missed no write to a block. The block's checksum
+   * still shows that when the record has overflowed, or has a write to another view of it.
+   */
+  boolean hasMissedNothing(ServerId server, Block block) {
+    ChangedBlocks blocks = missed.get(server);
+    return blocks != null
+        && (block.unchanged != Unchanged.UNKNOWN || !blocks.mayContain(block.offset));
+  }
+
+  private boolean isMarked(Block block) {
+    return replica.store().isMarked(replica.store().grainAt(block.offset));
+  }
+
   /**
    * Returns how recent an out-of-sync server's block provably is, given what that server has
    * reported about the block's grain.
@@ -63,25 +98,24 @@ final class MissedWrites {
    *     everything
    */
   Recency recency(
-      ServerId server, Answer.Salvaged said, long offset, List<Answer.Salvaged> members) {
+      ServerId server, Answer.Salvaged said, Block block, List<Answer.Salvaged> members) {
     ReplicaRecord record = said.record();
     if (record.isNone() || record.isOfUnknownAge()) {
       return Recency.UNKNOWN;
     }
-    ChangedBlocks blocks = missed.get(server);
-    boolean hasMissedNothing = blocks != null && !blocks.mayContain(offset);
+    boolean hasMissedNothing = hasMissedNothing(server, block);
     boolean isUnmarkedInSet =
-        provesUnchanged(
-                replica.copy().record(),
-                replica.store().isMarked(replica.store().grainAt(offset)),
-                record)
+        provesUnchanged(replica.copy().record(), isMarked(block), record)
             || members.stream()
                 .anyMatch(member -> provesUnchanged(member.record(), member.isMarked(), record));
     if (!said.isMarked() && (hasMissedNothing || isUnmarkedInSet)) {
       return Recency.SAME;
     }
     if (!hasMissedNothing) {
-      return Recency.UNKNOWN;
+      boolean wasCurrent =
+          block.unchanged == Unchanged.SINCE_ALL_WERE_IN_SYNC
+              && record.isCoveredBy(replica.copy().record().cleared());
+      return wasCurrent ? Recency.FLUSHED : Recency.UNKNOWN;
     }
     return record.isUnsure() && !cutOff.contains(server) ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
   }

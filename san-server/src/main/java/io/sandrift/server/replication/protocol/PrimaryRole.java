@@ -85,6 +85,7 @@ public final class PrimaryRole {
   private final ResyncMarkClearer clearing;
   private final StaleReplicaReader oldCopies;
   private final MissedWrites missed;
+  private final AwaitedReplicas awaited;
   private final ReplicaRemovalCheck dropCheck;
   private List<Runnable> flushes = new ArrayList<>();
 
@@ -105,6 +106,7 @@ public final class PrimaryRole {
       Replica replica, Map<ServerId, List<Range>> settled, boolean isResumed, MissedWrites missed) {
     this.replica = replica;
     this.missed = missed;
+    this.awaited = new AwaitedReplicas(replica);
     this.since = replica.entry().epoch();
     this.grownAt = since;
     this.leaseValidUntil = replica.now();
@@ -273,8 +275,55 @@ public final class PrimaryRole {
     new RangeRepair(replica, this, writes, oldCopies, range).inAllViews(then);
   }
 
+  /**
+   * Repairs those blocks that are unverified, before a write changes a part of them. After that
+   * write, a replica that is out of sync could no longer supply the rest.
+   *
+   * @param reply as for {@link #repair}
+   */
+  public void verify(List<Range> blocks, long view, Reply reply) {
+    if (blocks.isEmpty()) {
+      reply.end(RequestOutcome.DONE);
+      return;
+    }
+    Reply next =
+        outcome -> {
+          if (outcome == RequestOutcome.DONE) {
+            verify(blocks.subList(1, blocks.size()), view, reply);
+          } else {
+            reply.end(outcome);
+          }
+        };
+    replica
+        .store()
+        .salvage(
+            blocks.get(0),
+            view,
+            own -> {
+              if (own != null && own.unverifiedSectors() > 0) {
+                repair(blocks.get(0), view, next);
+              } else {
+                next.end(RequestOutcome.DONE);
+              }
+            });
+  }
+
   MissedWrites missedWrites() {
     return missed;
+  }
+
+  AwaitedReplicas awaited() {
+    return awaited;
+  }
+
+  /**
+   * Whether a server may have blocks that the in-sync replicas lack. A replica that has never been
+   * in sync has only data that it got from them.
+   */
+  boolean mayHaveOwnData(ServerId server) {
+    SecondaryLink link = membership.member(server);
+    return !replica.environment().hasLeft(server)
+        && (link == null || !link.isNew() || link.isCounted());
   }
 
   /**
@@ -867,6 +916,7 @@ public final class PrimaryRole {
       grownAt = entry.epoch();
     }
     missed.follow(before.inSync(), entry);
+    awaited.follow(entry);
     membership.adopt(entry);
     changed();
   }

@@ -2,11 +2,15 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * that all in-sync replicas have lost is taken from an out-of-sync replica, if that provably has
  * the same version.
  *
- * <p>An unverified block (one whose checksum a power cut may have outdated) is replaced by another
- * replica's block that verifies and has all flushed writes. If there is none, it is accepted as it
- * is. Either way this is decided before a host reads the block, so its data never change
- * afterwards. An instance is used once.
+ * <p>An unverified block (one whose checksum is lost, or may have been outdated by a power cut) is
+ * replaced by another replica's block that verifies and has all flushed writes. It is accepted as
+ * it is only once every replica that may have such a block has been read; see {@link
+ * AwaitedReplicas}. Either way this is decided before a host reads the block, so its data never
+ * change afterwards. An instance is used once.
  */
 final class RangeRepair {
 
@@ -56,8 +61,8 @@ final class RangeRepair {
   /**
    * Repairs one view, whichever replica is damaged.
    *
-   * @param reply gets DONE if the read should be retried, FAILED if some sector is lost in all
-   *     replicas, BUSY if an in-sync replica couldn't be asked
+   * @param reply gets DONE if the read should be retried, BUSY if a replica that may have the data
+   *     couldn't be read, and FAILED if some sector is lost, or the wait for that has timed out
    */
   void inAllCopies(long view, Reply reply) {
     sendsAll = true;
@@ -67,8 +72,8 @@ final class RangeRepair {
   /**
    * Repairs what the primary has lost, in whichever view.
    *
-   * @param then gets the servers that couldn't be asked for a sector that is still lost; this one,
-   *     if its replica can't be read or doesn't take the repair
+   * @param then gets the servers that couldn't be asked for a sector that is still flawed; this
+   *     one, if its replica can't be read or doesn't take the repair
    */
   void inAllViews(Consumer<Set<ServerId>> then) {
     next(
@@ -157,6 +162,7 @@ final class RangeRepair {
     private final Iterator<ServerId> replicas = replica.entry().replicas().iterator();
     private final Set<ServerId> unanswered = new HashSet<>(replica.entry().replicas());
     private final List<Answer.Salvaged> ofMembers = new ArrayList<>();
+    private final Map<ServerId, SalvagedRange> answers = new HashMap<>();
     private SalvagedRange soFar;
     private boolean haveMembersAnswered = true;
 
@@ -199,6 +205,7 @@ final class RangeRepair {
       if (answer instanceof Answer.Salvaged other) {
         soFar = soFar.with(other.salvage());
         ofMembers.add(other);
+        answers.put(server, other.salvage());
         unanswered.remove(server);
       } else {
         haveMembersAnswered = false;
@@ -246,13 +253,16 @@ final class RangeRepair {
             soFar.withOutdated(
                 old.salvage(),
                 offset ->
-                    primaryRole
-                        .missedWrites()
-                        .recency(server, old, part.offset() + offset, ofMembers));
+                    primaryRole.missedWrites().recency(server, old, block(offset), ofMembers));
+        answers.put(server, old.salvage());
         hasOtherVersion |= soFar.unverifiedSectors() < doubted;
         unanswered.remove(server);
       }
       askOldCopies();
+    }
+
+    private MissedWrites.Block block(int offset) {
+      return new MissedWrites.Block(part.offset() + offset, own.unchangedAt(offset));
     }
 
     private void send() {
@@ -261,13 +271,15 @@ final class RangeRepair {
         then.run();
         return;
       }
-      if (haveMembersAnswered && (sendsAll || unanswered.stream().noneMatch(this::isCatchingUp))) {
-        soFar = soFar.acceptUnverified();
+      if (!soFar.isWhole() && haveMembersAnswered && hasNewMember()) {
+        searchAgain();
+        return;
       }
+      boolean isWorthRetrying = !haveMembersAnswered || acceptUnlessAwaiting();
       if (!soFar.isWhole()) {
         unread.addAll(unanswered);
         if (outcome != RequestOutcome.FAILED) {
-          outcome = haveMembersAnswered ? RequestOutcome.FAILED : RequestOutcome.BUSY;
+          outcome = isWorthRetrying ? RequestOutcome.BUSY : RequestOutcome.FAILED;
         }
       }
       boolean isBetter = soFar.flawedSectors() < own.flawedSectors();
@@ -279,6 +291,57 @@ final class RangeRepair {
       } else {
         step(part.end(), view, then);
       }
+    }
+
+    /**
+     * Accepts the unverified blocks, unless a replica that may have the right version hasn't been
+     * read. Returns whether hosts are to wait for such a replica.
+     */
+    private boolean acceptUnlessAwaiting() {
+      List<ServerId> silent = unanswered.stream().filter(this::mayVerify).toList();
+      List<ServerId> failing = answers.keySet().stream().filter(this::mayReadLater).toList();
+      unread.addAll(failing);
+      if (silent.isEmpty()
+          && failing.isEmpty()
+          && (sendsAll || unanswered.stream().noneMatch(this::isCatchingUp))) {
+        soFar = soFar.acceptUnverified();
+      } else {
+        soFar = soFar.withhold(own.unverifiedBlocks().filter(this::isCurrentEverywhere));
+      }
+      List<ServerId> expected = silent.stream().filter(primaryRole.awaited()::noteSilent).toList();
+      return !failing.isEmpty() || !expected.isEmpty();
+    }
+
+    private boolean isCurrentEverywhere(int offset) {
+      return replica.entry().replicas().stream()
+          .filter(server -> replica.entry().isBehind(server) && primaryRole.mayHaveOwnData(server))
+          .allMatch(server -> primaryRole.missedWrites().hasMissedNothing(server, block(offset)));
+    }
+
+    private boolean mayVerify(ServerId server) {
+      return blocksWantedFrom(server).findAny().isPresent();
+    }
+
+    /** Notes each unreadable block, so that their waits run at the same time. */
+    private boolean mayReadLater(ServerId server) {
+      SalvagedRange answer = Objects.requireNonNull(answers.get(server));
+      return blocksWantedFrom(server)
+              .filter(answer::isUnreadable)
+              .filter(at -> primaryRole.awaited().noteUnreadable(server, part.offset() + at))
+              .count()
+          > 0;
+    }
+
+    /** The unverified blocks that a server's replica may be able to replace. */
+    private IntStream blocksWantedFrom(ServerId server) {
+      if (replica.entry().inSync().contains(server)) {
+        return soFar.unverifiedBlocks();
+      }
+      return primaryRole.mayHaveOwnData(server)
+          ? soFar
+              .unverifiedBlocks()
+              .filter(at -> primaryRole.missedWrites().mayBeCurrent(server, block(at), ofMembers))
+          : IntStream.empty();
     }
 
     /**
@@ -298,7 +361,7 @@ final class RangeRepair {
                   outcome = RequestOutcome.BUSY;
                   unread.add(replica.self());
                   then.run();
-                } else if (countedAtStart.containsAll(countedMembers())) {
+                } else if (!hasNewMember()) {
                   primaryRole.copyAgain(part);
                   write();
                 } else {
@@ -313,8 +376,12 @@ final class RangeRepair {
      */
     private void searchAgain() {
       SectorSearch next = new SectorSearch(part, view, own, then);
-      next.earlier = soFar;
+      next.earlier = hasOtherVersion || soFar.lostSectors() < own.lostSectors() ? soFar : null;
       next.askMembers();
+    }
+
+    private boolean hasNewMember() {
+      return !countedAtStart.containsAll(countedMembers());
     }
 
     private List<SecondaryLink> countedMembers() {

@@ -453,6 +453,12 @@ public final class Replica {
     if (canBeCleared) {
       return CloseReadiness.MARKED;
     }
+    if (primaryRole != null
+        && primaryRole.missedWrites().coversAnyReplica()
+        && store.mayHaveUnverified()) {
+      // Only this term knows that the missing replica's blocks are current.
+      return CloseReadiness.BUSY;
+    }
     // If the replica were closed with marks, the in-sync set would shrink to one at the next
     // opening.
     return entry.inSync().size() > 1 && isSureMember() ? CloseReadiness.BUSY : CloseReadiness.READY;

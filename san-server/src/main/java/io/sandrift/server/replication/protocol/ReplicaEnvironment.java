@@ -168,6 +168,9 @@ public interface ReplicaEnvironment {
   /** Reports that a resync has finished this many more grains, whether or not it sent them. */
   default void resyncAdvanced(int grains) {}
 
+  /** Reports that unverified blocks can't be read until this server answers, or has left. */
+  default void awaitsReplica(PartitionId partition, ServerId server) {}
+
   /** Reports that a replica's role has changed. */
   void changed(PartitionId partition, Replica.Role role, long epoch, String reason);
 

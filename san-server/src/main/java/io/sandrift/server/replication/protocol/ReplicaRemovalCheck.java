@@ -60,7 +60,7 @@ final class ReplicaRemovalCheck {
   boolean allows(List<ServerId> servers) {
     List<ServerId> leaving =
         replica.entry().replicas().stream()
-            .filter(server -> !servers.contains(server) && mayHelp(server))
+            .filter(server -> !servers.contains(server) && primaryRole.mayHaveOwnData(server))
             .toList();
     Pass current = current();
     if (leaving.isEmpty()) {
@@ -72,13 +72,6 @@ final class ReplicaRemovalCheck {
     }
     pass = current;
     return current.order(servers, leaving);
-  }
-
-  /** A replica that has never been in sync has only data that it got from the in-sync replicas. */
-  private boolean mayHelp(ServerId server) {
-    SecondaryLink link = primaryRole.membership().member(server);
-    return !replica.environment().hasLeft(server)
-        && (link == null || !link.isNew() || link.isCounted());
   }
 
   private @Nullable Pass current() {

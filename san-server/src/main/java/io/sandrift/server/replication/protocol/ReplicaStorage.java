@@ -79,6 +79,9 @@ public interface ReplicaStorage {
   /** Whether a sync makes all readable data durable. This is false after a failed sync. */
   boolean isCacheTrusted();
 
+  /** Whether the store knows of unverified blocks, in this replica or another. */
+  boolean mayHaveUnverified();
+
   /** Whether the store has no space for another stripe unit. */
   boolean isFull();
 

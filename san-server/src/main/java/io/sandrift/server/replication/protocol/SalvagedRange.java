@@ -2,6 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.server.store.checksum.Recency;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * The sectors of a damaged range that one replica can still read, in one view (a volume, snapshot
@@ -10,6 +11,16 @@ import java.util.function.IntFunction;
  */
 public interface SalvagedRange extends Content {
 
+  /** Since when an unverified block has had no write. Any write changes what its checksum says. */
+  enum Unchanged {
+    /** The block isn't unverified, or its checksum is lost. */
+    UNKNOWN,
+    /** It still has its checksum from before a power cut, so it wasn't written in this term. */
+    SINCE_POWER_CUT,
+    /** It was {@linkplain #withhold withheld}, in this term or an earlier one. */
+    SINCE_ALL_WERE_IN_SYNC
+  }
+
   int lostSectors();
 
   /**
@@ -17,6 +28,18 @@ public interface SalvagedRange extends Content {
    * written just before a power cut.
    */
   int unverifiedSectors();
+
+  /** The offsets in the range of the unverified blocks. */
+  IntStream unverifiedBlocks();
+
+  /** What the checksum of this replica's block at an offset shows. */
+  Unchanged unchangedAt(int offset);
+
+  /**
+   * Whether the drive has given nothing for the block at an offset. Unlike a wrong checksum, a read
+   * error may pass.
+   */
+  boolean isUnreadable(int offset);
 
   default int flawedSectors() {
     return lostSectors() + unverifiedSectors();
@@ -40,6 +63,12 @@ public interface SalvagedRange extends Content {
    * @param recency of its block at an offset in the range
    */
   SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency);
+
+  /**
+   * Has the local replica record, when this is written to it, that no replica has missed a write to
+   * these unverified blocks.
+   */
+  SalvagedRange withhold(IntStream offsets);
 
   /** Accepts the unverified sectors as they are. */
   SalvagedRange acceptUnverified();

@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the blocks that a power cut has left unverified, and that no host has read since. A
- * block is unverified if it doesn't match a checksum which the power cut may have outdated. The
- * other replicas are asked once all are in sync; an unreplicated block is accepted as it is. Used
- * by one thread; blocks.
+ * Resolves the unverified blocks that no host has read: those whose checksums are lost, or may have
+ * been outdated by a power cut. The other replicas are asked, and an unreplicated block is accepted
+ * as it is. A primary also asks while a replica is out of sync, since only then can it record which
+ * blocks wait for that replica. Used by one thread; blocks.
  */
 final class UnverifiedBlockResolver {
 
@@ -62,15 +62,15 @@ final class UnverifiedBlockResolver {
           resolve(id);
         }
       } catch (StoreException | RuntimeException e) {
-        FaultHandler.reportIfBug("Checking blocks after a power cut", e);
-        LOG.warn("Blocks from before a power cut are checked later: {}", e.toString());
+        FaultHandler.reportIfBug("Checking unverified blocks", e);
+        LOG.warn("Unverified blocks are checked later: {}", e.toString());
       }
       dueNanos = System.nanoTime() + retryNanos;
       retryNanos = Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
     }
     boolean hasDoubts = damage.unverifiedBlocks() > 0;
     if (!hasDoubts) {
-      // A move may bring new ones.
+      // A move or a scrub may bring new ones.
       retryNanos = SHORTEST_RETRY_NANOS;
       dueNanos = System.nanoTime();
     }
@@ -81,9 +81,7 @@ final class UnverifiedBlockResolver {
     for (long unit : isStopping.getAsBoolean() ? Set.<Long>of() : damage.unverifiedUnits(id)) {
       PartitionState entry =
           volumes.mapOf(id).map(map -> map.entry((int) (unit % map.size()))).orElse(null);
-      if (entry != null
-          && entry.inSync().size() == entry.replicas().size()
-          && !isStopping.getAsBoolean()) {
+      if (entry != null && isWorthAsking(id, entry) && !isStopping.getAsBoolean()) {
         HostedLineage volume = volumes.open(id).exceptionally(FaultHandler::endOfChain).join();
         if (volume == null) {
           return;
@@ -91,6 +89,11 @@ final class UnverifiedBlockResolver {
         resolve(id, unit, volume.gates().snapshotGate().lineage().views(), entry.isReplicated());
       }
     }
+  }
+
+  /** A primary that knows which writes a replica has missed keeps its volume open. */
+  private boolean isWorthAsking(VolumeId id, PartitionState entry) {
+    return entry.inSync().size() == entry.replicas().size() || volumes.hosted(id).isPresent();
   }
 
   private void resolve(VolumeId id, long unit, Map<Long, View> views, boolean isReplicated) {

@@ -10,8 +10,8 @@
  * the next scrub.
  *
  * <p>An unverified block is checked against the other replica when a host first reads it, before a
- * resync overwrites that replica, or in the background. If the other replica is unavailable when a
- * host reads the block, the block is accepted for good. Otherwise the host could later see it
+ * resync overwrites that replica, or in the background. While a replica that may have the right
+ * version is unavailable, hosts can't read the block. If it were served, they could later see it
  * change without a write.
  */
 @NullMarked

@@ -11,11 +11,13 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   kind         low 32 bits
- *   none         0                                                 the block is assumed to be good
+ *   none         0                                                 only zeros count as good
  *   whole        its CRC32C xor its CRC32
  *   old          its CRC32C                                        as versions up to 0.6 write it
  *   damaged      a bit for each lost sector (8), a checksum (24)   a power cut doesn't make it good
  *   unverified   the checksum from before a power cut              the block may have been written since
+ *   unverified   0                                                 its checksum is lost
+ *   withheld     as unverified                                     the missing replicas are current
  * </pre>
  *
  * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has
@@ -23,10 +25,15 @@ import java.util.zip.CRC32C;
  * blocks. A damaged or unverified checksum may have been of either kind, and matches if either
  * does.
  *
+ * <p>A withheld block is an unverified one that waits for replicas which are out of sync, and which
+ * have missed no write to it. Only the primary that has seen them leave knows that, so it is stored
+ * here. Any write to the block ends it, and so does a power cut that may have hidden a write.
+ *
  * <p>On disk, the kind is stored as a <em>seal</em>: a hash of the kind, the low bits and the
- * block's number. So a checksum that is itself corrupt counts as none, and doesn't make good data
- * look damaged. Versions before 0.5 read an unverified checksum as none, and versions before 0.7 do
- * the same with the kind "whole".
+ * block's number. So a checksum that is itself corrupt counts as {@link #LOST}: it neither makes
+ * good data look damaged, nor bad data good. Versions before 0.5 read an unverified checksum as
+ * none, versions before 0.7 do the same with the kind "whole", and versions before 0.9 with
+ * "withheld".
  */
 public final class BlockChecksum {
 
@@ -42,9 +49,14 @@ public final class BlockChecksum {
   /** Above the bits in which a seal has the block's number. */
   private static final long WHOLE = 1L << 60;
 
-  private static final long[] KINDS = {WHOLE, OLD, DAMAGED, UNVERIFIED};
+  private static final long WITHHELD = 1L << 61;
+
+  private static final long[] KINDS = {WHOLE, OLD, DAMAGED, UNVERIFIED, WITHHELD};
   private static final long LOW_BITS = 0xffff_ffffL;
   private static final int SHORT_CRC = 0xff_ffff;
+
+  /** Of a block that is unverified because its checksum is missing or corrupt. */
+  public static final long LOST = UNVERIFIED;
 
   public static final long OF_ZEROS = of(crc(Zeros.buffer(BLOCK_BYTES), 0), 0);
 
@@ -108,7 +120,36 @@ public final class BlockChecksum {
   }
 
   public static boolean isUnverified(long checksum) {
-    return (checksum & ~LOW_BITS) == UNVERIFIED;
+    return (checksum & ~LOW_BITS) == UNVERIFIED || isWithheld(checksum);
+  }
+
+  /** For an unverified block to which no replica has missed a write. */
+  public static long withheld(long checksum) {
+    return WITHHELD | (checksum & LOW_BITS);
+  }
+
+  public static boolean isWithheld(long checksum) {
+    return (checksum & ~LOW_BITS) == WITHHELD;
+  }
+
+  /** Whether the block is unverified, and has kept its checksum from before a power cut. */
+  public static boolean isStale(long checksum) {
+    return isUnverified(checksum) && !isVoid(checksum);
+  }
+
+  /** Whether the block is unverified for lack of a checksum, and so never known to be damaged. */
+  public static boolean isLost(long checksum) {
+    return isUnverified(checksum) && isVoid(checksum);
+  }
+
+  /** Whether a flawed block's checksum says nothing about the bytes that it should have. */
+  public static boolean isVoid(long checksum) {
+    return (checksum & LOW_BITS) == 0;
+  }
+
+  /** Whether a block with this CRC may be served without a closer check. */
+  static boolean passes(long checksum, long crc) {
+    return verifies(checksum == NONE ? OF_ZEROS : checksum, crc);
   }
 
   /** Whether the block was last known to be zeros, or nothing is known of it. */
@@ -196,6 +237,6 @@ public final class BlockChecksum {
         return kind | low;
       }
     }
-    return NONE;
+    return LOST;
   }
 }

@@ -134,8 +134,17 @@ final class BlockInspector {
     int block = blockAt(position);
     long sum = reading.sum();
     long crc = reading.crc();
-    if (BlockChecksum.isUnverified(sum) && !BlockChecksum.matches(sum, crc)) {
-      unverified.set(block, true);
+    if (sum == BlockChecksum.NONE && !BlockChecksum.passes(sum, crc)) {
+      providePage(position);
+      // Where no checksum can be stored, no repair could ever make the block readable.
+      sum = checksums.hasPage(ChecksummedFile.spanAt(position)) ? BlockChecksum.LOST : sum;
+    }
+    if (BlockChecksum.isUnverified(sum)
+        && !BlockChecksum.matches(sum, crc)
+        && !(BlockChecksum.isLost(sum) && isHole(position, crc))) {
+      if (unverified.set(block, true)) {
+        marks.askForUpkeep();
+      }
       return sum;
     }
     if (BlockChecksum.isDamaged(sum)) {
@@ -147,6 +156,11 @@ final class BlockInspector {
     damage.set(block, false);
     unverified.set(block, false);
     return BlockChecksum.NONE;
+  }
+
+  private boolean isHole(long position, long crc) throws IOException {
+    return BlockChecksum.verifies(BlockChecksum.OF_ZEROS, crc)
+        && data.raw().isKnownHole(position, BLOCK_BYTES);
   }
 
   private long mismatch(long position, ByteBuffer into, long sum) throws IOException {
@@ -276,7 +290,11 @@ final class BlockInspector {
       Arrays.fill(expected, BlockChecksum.NONE);
     }
     for (int i = 0; i < expected.length; i++) {
-      if (!BlockChecksum.verifies(expected[i], read[i])) {
+      boolean isKnown =
+          BlockChecksum.isLost(expected[i])
+              && unverified.isAnyIn(first + i, 1)
+              && !BlockChecksum.verifies(BlockChecksum.OF_ZEROS, read[i]);
+      if (!isKnown && !BlockChecksum.verifies(expected[i], read[i])) {
         scrubBlock(position + (long) i * BLOCK_BYTES, scratch.slice(i * BLOCK_BYTES, BLOCK_BYTES));
       }
     }
@@ -295,8 +313,9 @@ final class BlockInspector {
   }
 
   /**
-   * Gives the present kind of checksum to good blocks that have an old checksum, an unverified one
-   * or none, all in one write. Returns the checksums that the blocks have afterwards.
+   * Gives the present kind of checksum to good blocks that have an old checksum or an unverified
+   * one, all in one write. Blocks with data and no checksum become unverified. Returns the
+   * checksums that the blocks have afterwards.
    *
    * @param changes of the span's lock, from before the blocks were read
    */
@@ -304,10 +323,12 @@ final class BlockInspector {
     int first = blockAt(position);
     long[] renewed = expected.clone();
     for (int i = 0; i < expected.length; i++) {
-      if (expected[i] == BlockChecksum.NONE
+      if (BlockChecksum.passes(expected[i], crcs[i])
           || (!BlockChecksum.isDamaged(expected[i])
               && BlockChecksum.matches(expected[i], crcs[i]))) {
         renewed[i] = BlockChecksum.of(crcs[i], 0);
+      } else if (expected[i] == BlockChecksum.NONE) {
+        renewed[i] = BlockChecksum.LOST;
       }
     }
     if (Arrays.equals(renewed, expected)) {
@@ -321,12 +342,18 @@ final class BlockInspector {
           return expected;
         }
         providePage(position);
+        if (!checksums.hasPage(ChecksummedFile.spanAt(position))) {
+          return expected;
+        }
         checksums.put(first, renewed);
       } catch (IOException e) {
         LOG.debug("the blocks at byte {} of {} keep their checksums", position, data.path(), e);
         return expected;
       }
       noteUnverified(first, renewed);
+      if (unverified.isAnyIn(first, renewed.length)) {
+        marks.askForUpkeep();
+      }
       return renewed;
     }
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.Seeds;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,22 +46,6 @@ class RotAfterPowerCutTest {
     copies.pass(10);
     copies.awaitAllInSync();
 
-    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(GRAIN) == 2);
-  }
-
-  @Test
-  void aBlockThatAHostHasReadStaysAsItIs() {
-    ManyGrainsFixture copies = flushed(2);
-    copies.killB();
-    doubt(copies, copies.a, 2);
-    CompletableFuture<RequestOutcome> read = new CompletableFuture<>();
-    copies.primary().repair(SimulatedCopy.range(GRAIN, 1), 0, read::complete);
-    copies.await(read::isDone);
-
-    copies.b.start();
-    copies.awaitAllInSync();
-
-    assertThat(read).isCompletedWithValue(RequestOutcome.DONE);
     assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(GRAIN) == 2);
   }
 

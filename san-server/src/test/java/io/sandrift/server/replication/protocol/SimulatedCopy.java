@@ -49,7 +49,8 @@ final class SimulatedCopy implements ReplicaStorage {
    * @param value null if it has rotted
    * @param remainder the value, if the damage is so small that it still tells the version
    */
-  record Remains(Integer value, boolean isDoubted, Integer remainder) implements SalvagedRange {
+  record Remains(Integer value, boolean isDoubted, boolean isWithheld, Integer remainder)
+      implements SalvagedRange {
     @Override
     public int lostSectors() {
       return value == null ? 1 : 0;
@@ -58,6 +59,29 @@ final class SimulatedCopy implements ReplicaStorage {
     @Override
     public int unverifiedSectors() {
       return isDoubted ? 1 : 0;
+    }
+
+    @Override
+    public IntStream unverifiedBlocks() {
+      return isDoubted ? IntStream.of(0) : IntStream.empty();
+    }
+
+    @Override
+    public Unchanged unchangedAt(int offset) {
+      if (!isDoubted) {
+        return Unchanged.UNKNOWN;
+      }
+      return isWithheld ? Unchanged.SINCE_ALL_WERE_IN_SYNC : Unchanged.SINCE_POWER_CUT;
+    }
+
+    @Override
+    public SalvagedRange withhold(IntStream offsets) {
+      return new Remains(value, isDoubted, isWithheld || offsets.count() > 0, remainder);
+    }
+
+    @Override
+    public boolean isUnreadable(int offset) {
+      return value == null && remainder == null;
     }
 
     @Override
@@ -75,12 +99,17 @@ final class SimulatedCopy implements ReplicaStorage {
 
     @Override
     public SalvagedRange acceptUnverified() {
-      return new Remains(value, false, remainder);
+      return new Remains(value, false, false, remainder);
     }
   }
 
   /** The copy of grains of which some are doubted. */
-  private record Doubted(Values values) implements Content {
+  private record Doubted(Values values, BitSet grains) implements Content {
+    @Override
+    public boolean hasUnverified() {
+      return true;
+    }
+
     @Override
     public boolean isDamaged() {
       return true;
@@ -147,6 +176,9 @@ final class SimulatedCopy implements ReplicaStorage {
 
   /** Grains that don't match a checksum from before a power cut. */
   final BitSet doubted = new BitSet();
+
+  /** The unverified grains to which no copy has missed a write. */
+  private final BitSet withheld = new BitSet();
 
   /** Grains that can't be read until they are written or repaired. */
   final BitSet rotten = new BitSet();
@@ -331,6 +363,7 @@ final class SimulatedCopy implements ReplicaStorage {
                     : new Remains(
                         rotten.get(grain) ? null : cache[grain],
                         doubted.get(grain),
+                        withheld.get(grain),
                         isRotSmall ? cache[grain] : null)));
   }
 
@@ -339,11 +372,17 @@ final class SimulatedCopy implements ReplicaStorage {
       falsify(grain, good.value());
       doubted.clear(grain);
     }
+    withheld.set(grain, doubted.get(grain) && good.isWithheld());
     if (rotten.get(grain) && good.isWhole()) {
       cache[grain] = good.value();
       rotten.clear(grain);
     }
     then.accept(Written.DONE);
+  }
+
+  @Override
+  public boolean mayHaveUnverified() {
+    return !doubted.isEmpty();
   }
 
   @Override
@@ -401,7 +440,8 @@ final class SimulatedCopy implements ReplicaStorage {
             cache[first + i] = values[i];
             rotten.set(first + i, content instanceof Rot some && some.grains().get(i));
             isForgotten[first + i] = false;
-            doubted.clear(first + i);
+            withheld.clear(first + i);
+            doubted.set(first + i, content instanceof Doubted some && some.grains().get(i));
           }
           world.say(
               () -> server.id + "  " + partition.number() + " has " + content + " at " + first);
@@ -753,7 +793,7 @@ final class SimulatedCopy implements ReplicaStorage {
               failsReads
                   ? null
                   : !doubted.get(first, end).isEmpty()
-                      ? new Doubted(values)
+                      ? new Doubted(values, doubted.get(first, end))
                       : rotten.get(first, end).isEmpty()
                           ? values
                           : new Rot(values, rotten.get(first, end)));

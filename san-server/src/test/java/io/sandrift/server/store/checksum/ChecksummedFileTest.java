@@ -163,6 +163,7 @@ class ChecksummedFileTest {
     mortal.endNextWriteAfter(BLOCK + 512);
 
     assertThatThrownBy(() -> write(0, 3 * BLOCK, 2)).hasMessageContaining("No space");
+    file.acceptUnverified(BLOCK);
 
     assertReads(0, BLOCK + 512, 2);
     assertReads(BLOCK + 512, 512, 1);
@@ -247,17 +248,59 @@ class ChecksummedFileTest {
   }
 
   @Test
-  void noFlippedBitOfASumFailsItsBlock() throws IOException {
+  void aSumWithAFlippedBitCountsAsLost() throws IOException {
     long stored = BlockChecksum.seal(BlockChecksum.of(0x1234_5678, 0), 5);
 
     for (int bit = 0; bit < Long.SIZE; bit++) {
-      assertThat(BlockChecksum.unseal(stored ^ (1L << bit), 5)).isEqualTo(BlockChecksum.NONE);
+      assertThat(BlockChecksum.unseal(stored ^ (1L << bit), 5)).isEqualTo(BlockChecksum.LOST);
     }
   }
 
   @ParameterizedTest(name = "{0} random bytes")
   @ValueSource(ints = {0, 13, 10_000})
-  void ruinedSumsAndMarksAreMadeAnewByAScrub(int length) throws IOException {
+  void blocksWithRuinedSumsAreUnverifiedEvenAfterAScrub(int length) throws IOException {
+    ruinSums(length);
+    assertUnverified(0);
+
+    file.scrub(0, ByteBuffer.allocate(64 * BLOCK));
+
+    assertThat(file.unverified().isAnyIn(63, 1)).isTrue();
+    assertUnverified(9 * BLOCK);
+  }
+
+  @Test
+  void anAcceptedBlockGetsANewSum() throws IOException {
+    ruinSums(10_000);
+
+    file.acceptUnverified(0);
+
+    assertReads(0, BLOCK, 1);
+    flip(0);
+    assertLost(0, BLOCK);
+  }
+
+  @Test
+  void aRuinedSumNeverMakesItsBlockDamaged() throws IOException {
+    ruinSums(10_000);
+
+    file.markDamaged(0);
+
+    assertUnverified(0);
+  }
+
+  @Test
+  void aWriteToAPartOfAWithheldBlockEndsWhatItsSumProves() throws IOException {
+    write(0, BLOCK, 1);
+    file.markUnverified(0, BlockChecksum.withheld(7));
+    open(false);
+    assertThat(file.checksum(0)).isEqualTo(BlockChecksum.withheld(7));
+
+    write(512, 512, 2);
+
+    assertThat(file.checksum(0)).isEqualTo(BlockChecksum.LOST);
+  }
+
+  private void ruinSums(int length) throws IOException {
     useRealFiles();
     write(0, 64 * BLOCK, 1);
     byte[] garbage = new byte[length];
@@ -265,12 +308,12 @@ class ChecksummedFileTest {
     Files.write(path("sums"), garbage);
     Files.write(path("marks"), garbage);
     open(false);
-    assertReads(0, 64 * BLOCK, 1);
+  }
 
-    file.scrub(0, ByteBuffer.allocate(64 * BLOCK));
-
-    flip(9 * BLOCK);
-    assertLost(9 * BLOCK, BLOCK);
+  private void assertUnverified(long position) {
+    assertThatThrownBy(() -> file.read(ByteBuffer.allocate(BLOCK), position))
+        .isInstanceOfSatisfying(
+            ChecksumException.class, thrown -> assertThat(thrown.isUnverified()).isTrue());
   }
 
   @Test

@@ -1,0 +1,53 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionState;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Times a primary's waits for replicas that may have the right version of an unverified block. Both
+ * kinds of wait last for {@code replication.unsure-wait}, but they end differently. A silent
+ * replica still has its block, so reads then fail. A block that stays unreadable is lost, so the
+ * repair then continues without it.
+ */
+final class AwaitedReplicas {
+  /** Beyond this number, the wait for the oldest unreadable block begins again. */
+  static final int MAX_UNREADABLE = 4096;
+
+  private record Place(ServerId server, long offset) {}
+
+  private final Replica replica;
+  private final Map<ServerId, Long> silentSince = new HashMap<>();
+  private final Map<Place, Long> unreadableSince = new LinkedHashMap<>();
+
+  AwaitedReplicas(Replica replica) {
+    this.replica = replica;
+  }
+
+  /** Notes that a server couldn't be asked. Returns whether hosts are still to retry. */
+  boolean noteSilent(ServerId server) {
+    if (silentSince.putIfAbsent(server, replica.now()) == null) {
+      replica.environment().awaitsReplica(replica.partition(), server);
+    }
+    return isRecent(silentSince.getOrDefault(server, replica.now()));
+  }
+
+  /** Notes that a server's drive has failed to read a block. Returns whether that may yet pass. */
+  boolean noteUnreadable(ServerId server, long offset) {
+    long since = unreadableSince.computeIfAbsent(new Place(server, offset), first -> replica.now());
+    if (unreadableSince.size() > MAX_UNREADABLE) {
+      unreadableSince.remove(unreadableSince.keySet().iterator().next());
+    }
+    return isRecent(since);
+  }
+
+  void follow(PartitionState entry) {
+    silentSince.keySet().removeIf(server -> !entry.isBehind(server));
+  }
+
+  private boolean isRecent(long since) {
+    return replica.now() - since < replica.host().unsureWait();
+  }
+}

@@ -1,0 +1,241 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An unverified block isn't served or spread while a copy that may be right hasn't been read. */
+@Tag("S12")
+class LateCopyTest {
+  private static final int GRAIN = 5;
+  private static final int GOOD = 1;
+  private static final int ROT = 99;
+
+  @Test
+  void aReadWaitsForTheCopyThatMayBeRight() {
+    ManyGrainsFixture copies = rottenWithoutB(2);
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.BUSY);
+  }
+
+  @Test
+  void aReadFailsOnceTheWaitHasTimedOut() {
+    ManyGrainsFixture copies = rottenWithoutB(2);
+    read(copies);
+
+    copies.pass(copies.world.unsureWait.toSeconds());
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.FAILED);
+  }
+
+  @Test
+  void aCopyThatReturnsAfterTheTimeoutStillRepairsTheBlock() {
+    ManyGrainsFixture copies = rottenWithoutB(2);
+    read(copies);
+    copies.pass(copies.world.unsureWait.toSeconds());
+    read(copies);
+
+    copies.b.start();
+    copies.awaitAllInSync();
+
+    assertGoodEverywhere(copies);
+  }
+
+  @Test
+  void aRestartOfThePrimaryDoesNotEndTheWait() {
+    ManyGrainsFixture copies = rottenWithoutB(2);
+    read(copies);
+    copies.a.kill();
+    copies.a.start();
+    copies.await(() -> copies.primary() != null);
+    assertThat(read(copies)).isEqualTo(RequestOutcome.BUSY);
+
+    copies.b.start();
+    copies.awaitAllInSync();
+
+    assertGoodEverywhere(copies);
+  }
+
+  @Test
+  void theBlockIsAcceptedOnceTheOtherServerIsRemoved() {
+    ManyGrainsFixture copies = rottenWithoutB(2);
+
+    copies.world.left = copies.b.id;
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
+  }
+
+  @Test
+  void nobodyWaitsForACopyThatHasMissedWritesBeforeThePowerCut() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.killB();
+    copies.fill(GRAIN, GRAIN + 1, 2);
+    copies.a.cutPower();
+    doubt(copies, copies.a, 2);
+    copies.a.start();
+    copies.await(() -> copies.primary() != null);
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
+  }
+
+  @Test
+  void aWriteOfAPartOfTheBlockWaitsToo() {
+    ManyGrainsFixture copies = rottenWithoutB(2);
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+
+    copies.primary().verify(List.of(SimulatedCopy.range(GRAIN, 1)), 0, outcome::complete);
+    copies.await(outcome::isDone);
+
+    assertThat(outcome).isCompletedWithValue(RequestOutcome.BUSY);
+  }
+
+  @Test
+  void aReadErrorThatPassesDoesNotCountAsAnAnswer() {
+    ManyGrainsFixture copies = rottenWithUnreadableB();
+    assertThat(read(copies)).isEqualTo(RequestOutcome.BUSY);
+
+    copies.disk(copies.b).rotten.clear();
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
+    assertGoodEverywhere(copies);
+  }
+
+  @Test
+  void aBlockThatStaysUnreadableIsNotAwaitedForEver() {
+    ManyGrainsFixture copies = rottenWithUnreadableB();
+    read(copies);
+
+    copies.pass(copies.world.unsureWait.toSeconds());
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
+  }
+
+  @Test
+  void aThirdCopyGetsTheBlockAsUnverified() {
+    ManyGrainsFixture copies = rottenWithoutB(3);
+    SimulatedServer third = copies.world.servers().get(2);
+    third.kill();
+    copies.await(() -> copies.entry().inSync().size() == 1);
+    doubt(copies, third, ROT + 1);
+
+    third.start();
+    copies.await(() -> copies.entry().inSync().contains(third.id));
+
+    assertThat(copies.disk(third).doubted.get(GRAIN)).isTrue();
+  }
+
+  @Test
+  void aCopyThatGetsInSyncDuringTheRepairIsAsked() {
+    ManyGrainsFixture copies = flushed(3, 0);
+    SimulatedServer third = copies.world.servers().get(2);
+    copies.pass(200); // so that no resync copies the grain
+    copies.killB();
+    third.kill();
+    copies.await(() -> copies.entry().inSync().size() == 1);
+    copies.fill(20, 40, 2);
+    doubt(copies, copies.a, ROT);
+    copies.world.swallows = (to, message) -> to == copies.b;
+    third.start();
+    copies.await(() -> isResyncing(copies, third));
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
+
+    assertThat(copies.disk(copies.a).value(GRAIN)).isEqualTo(GOOD);
+  }
+
+  /** After a power cut, the servers start at any time within ten minutes, while a host reads. */
+  @Test
+  void noOrderOfStartsServesOrSpreadsRot() {
+    Seeds.each(
+        300,
+        seed -> {
+          ManyGrainsFixture copies = flushed(2 + Math.floorMod(seed, 2), seed);
+          SimulatedWorld world = copies.world;
+          copies.pass(world.happens(0.5) ? 0 : 200);
+          world.servers().forEach(SimulatedServer::cutPower);
+          List<SimulatedServer> down = new ArrayList<>(world.servers());
+          int sound = world.happens(0.5) ? 0 : down.size() - 1;
+          for (SimulatedServer server : down) {
+            if (server != down.get(sound) && world.happens(0.8)) {
+              doubt(copies, server, ROT);
+            }
+          }
+          world.slowness = 0.2;
+
+          while (!down.isEmpty()) {
+            down.remove(world.happens(0.5) ? 0 : down.size() - 1).start();
+            for (int seconds : world.happens(0.5) ? List.of(1, 5) : List.of(5, 150, 5, 150)) {
+              copies.pass(seconds);
+              requireNoRotIsRead(copies);
+            }
+          }
+          copies.pass(30);
+          copies.awaitAllInSync();
+
+          assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
+          assertThat(copies.disk(world.server(copies.entry().primary())).value(GRAIN))
+              .isEqualTo(GOOD);
+          assertThat(world.servers())
+              .allMatch(
+                  its ->
+                      copies.disk(its).value(GRAIN) == GOOD || copies.disk(its).doubted.get(GRAIN));
+        });
+  }
+
+  private static void requireNoRotIsRead(ManyGrainsFixture copies) {
+    SimulatedServer primary = copies.world.server(copies.entry().primary());
+    if (copies.primary() != null && read(copies) == RequestOutcome.DONE) {
+      assertThat(copies.disk(primary).value(GRAIN)).isEqualTo(GOOD);
+    }
+  }
+
+  private static boolean isResyncing(ManyGrainsFixture copies, SimulatedServer server) {
+    SecondaryLink link = copies.primary().membership().member(server.id);
+    return link != null && link.isCatchingUp();
+  }
+
+  /** What a host's read of the grain makes the primary do. */
+  private static RequestOutcome read(ManyGrainsFixture copies) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    copies.primary().repair(SimulatedCopy.range(GRAIN, 1), 0, outcome::complete);
+    copies.await(outcome::isDone);
+    return outcome.join();
+  }
+
+  private static void assertGoodEverywhere(ManyGrainsFixture copies) {
+    assertThat(copies.world.servers()).map(its -> copies.disk(its).value(GRAIN)).containsOnly(GOOD);
+  }
+
+  private static ManyGrainsFixture rottenWithoutB(int servers) {
+    ManyGrainsFixture copies = flushed(servers, 0);
+    copies.killB();
+    doubt(copies, copies.a, ROT);
+    return copies;
+  }
+
+  private static ManyGrainsFixture rottenWithUnreadableB() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    doubt(copies, copies.a, ROT);
+    copies.disk(copies.b).isRotSmall = false;
+    copies.disk(copies.b).rotten.set(GRAIN);
+    return copies;
+  }
+
+  /** The grain is durable, and still marked. */
+  private static ManyGrainsFixture flushed(int servers, long seed) {
+    ManyGrainsFixture copies = new ManyGrainsFixture(servers, SafetyRule.Book.ALL, seed);
+    copies.fill(GRAIN, GRAIN + 1, GOOD);
+    copies.world.servers().forEach(server -> copies.disk(server).writeBack(GRAIN));
+    return copies;
+  }
+
+  private static void doubt(ManyGrainsFixture copies, SimulatedServer server, int value) {
+    copies.disk(server).falsify(GRAIN, value);
+    copies.disk(server).doubted.set(GRAIN);
+  }
+}
