@@ -229,14 +229,16 @@ final class ClusterScenario implements Scenario {
     }
     int first = random.nextInt(Host.SECTORS / 2);
     host.run(List.of(new Command(Kind.WRITE, first, Host.SECTORS / 2, true)));
-    if (!host.flush() || !isWhole(site.map())) {
+    if (!host.flush() || !isQuiet()) {
       return;
     }
     site.setStormy(true);
     Collections.shuffle(late, random);
     late.forEach(Machine::stayAway);
     Machine early = late.remove(0);
-    boolean hasChecksums = SilentDamage.cutPower(site, early, random);
+    SilentDamage.cutPower(site);
+    // The last machine to stop may have dropped another's copy, which then counts as outdated.
+    boolean hasChecksums = !isWhole(site.map()) || SilentDamage.strike(early, site.story, random);
     // A write to the volume would hide that a snapshot's block without a checksum is unchanged.
     boolean writes = hasChecksums || snapshots.isEmpty();
     early.comeBack();

@@ -26,26 +26,27 @@ final class SilentDamage {
 
   private SilentDamage() {}
 
-  /**
-   * Cuts the power of all copies, after the kernels have written everything back. Returns whether
-   * the checksums were kept.
-   */
-  static boolean cutPower(SimulatedSite site, Machine damaged, Random random) {
-    Checksums checksums =
-        FaultMix.pick(
-            random, List.of(Checksums.KEPT, Checksums.KEPT, Checksums.GARBLED, Checksums.ZEROED));
+  /** Cuts the power of all copies, after the kernels have written everything back. */
+  static void cutPower(SimulatedSite site) {
     synchronized (site) {
       for (Machine machine : site.holders()) {
         change(machine, "extents-", SilentDamage::writeBack);
         change(machine, "sums-", SilentDamage::writeBack);
       }
-      site.met(damaged, Fault.BLACKOUT, "all copies");
-      change(damaged, "extents-", file -> rot(file, random));
-      if (checksums != Checksums.KEPT) {
-        change(damaged, "sums-", file -> overwrite(file, checksums, random));
-      }
-      site.story.tell("blocks of %s have rotted; its checksums are %s", damaged.id, checksums);
+      site.met(site.holders().get(0), Fault.BLACKOUT, "all copies");
     }
+  }
+
+  /** Damages a machine that is off. Returns whether its checksums were kept. */
+  static boolean strike(Machine machine, ScenarioLog story, Random random) {
+    Checksums checksums =
+        FaultMix.pick(
+            random, List.of(Checksums.KEPT, Checksums.KEPT, Checksums.GARBLED, Checksums.ZEROED));
+    change(machine, "extents-", file -> rot(file, random));
+    if (checksums != Checksums.KEPT) {
+      change(machine, "sums-", file -> overwrite(file, checksums, random));
+    }
+    story.tell("blocks of %s have rotted; its checksums are %s", machine.id, checksums);
     return checksums == Checksums.KEPT;
   }
 

@@ -382,6 +382,50 @@ class RottenStoreTest {
     assertThat(copy().records().seal().covers(SNAPSHOT)).isFalse();
   }
 
+  @Test
+  void aBlockWhoseChecksumIsCorruptIsLeftToAnotherCopy() throws Exception {
+    flipInMainExtent(7);
+
+    corruptChecksums();
+
+    assertThat(salvage(volume).doubted().get(0)).isTrue();
+  }
+
+  @Test
+  void aSingleCopyLosesNoLayerWithItsChecksums() throws Exception {
+    write(volume, AFTER, BLOCK, BLOCK, 1);
+    seal();
+
+    corruptChecksums();
+
+    assertThat(read(volume, SNAPSHOT, 0, BLOCK)).isEqualTo(filled(BLOCK, 1));
+    assertThat(read(volume, AFTER, 0, 4 * BLOCK)).isEqualTo(filled(4 * BLOCK, 1));
+  }
+
+  @Test
+  void aCompressedUnitLosesNothingWithItsChecksums() throws Exception {
+    write(volume, View.PLAIN, 0, UNIT, 1);
+    volume.rewriter().compress(List.of(0L));
+    volume.flushAndWait();
+    assertThat(store.compression().savings().plainBytes()).isEqualTo(UNIT);
+
+    corruptChecksums();
+
+    assertThat(read(volume, View.PLAIN, 0, UNIT)).isEqualTo(filled(UNIT, 1));
+  }
+
+  /** Overwrites the first page of each file of checksums, between two runs. */
+  private void corruptChecksums() throws Exception {
+    volume.flushAndWait();
+    store.close();
+    for (String name : List.of("sums-1024k-0", "sums-64k-0")) {
+      if (Files.exists(directory.resolve(name))) {
+        Files.write(directory.resolve(name), filled(BLOCK, 5), StandardOpenOption.WRITE);
+      }
+    }
+    open();
+  }
+
   private void seal() {
     store.checksumSyncer().start();
     volume.seal(1);

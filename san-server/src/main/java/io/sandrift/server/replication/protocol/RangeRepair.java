@@ -45,6 +45,9 @@ final class RangeRepair {
   /** Whether this repair is only for the snapshots' blocks of another one. */
   private boolean skipsSharedFlaws;
 
+  /** Whether a search has had to leave a block unverified. */
+  private boolean hasLeftUnverified;
+
   RangeRepair(
       Replica replica,
       PrimaryRole primaryRole,
@@ -111,22 +114,25 @@ final class RangeRepair {
     }
     Range part =
         new Range(offset, Math.min(range.end() - offset, STEP_BYTES - offset % STEP_BYTES));
-    salvagePart(part, view, false, then);
+    salvagePart(part, view, null, then);
   }
 
   /** Repairs a snapshot's blocks in its own view, since that is the same in all replicas. */
-  private void repairSnapshots(Range part, Runnable then) {
+  private void repairSnapshots(Range part, Consumer<RangeRepair> then) {
     RangeRepair snapshots = new RangeRepair(replica, primaryRole, writes, oldCopies, part);
     snapshots.skipsSharedFlaws = true;
     snapshots.next(
         replica.store().views().iterator(),
         () -> {
           hasFound |= snapshots.hasFound;
-          then.run();
+          then.accept(snapshots);
         });
   }
 
-  private void salvagePart(Range part, long view, boolean hasTriedSnapshots, Runnable then) {
+  /**
+   * @param snapshots the repair of the part in the snapshots' views, once that has been tried
+   */
+  private void salvagePart(Range part, long view, @Nullable RangeRepair snapshots, Runnable then) {
     replica
         .store()
         .salvage(
@@ -138,12 +144,12 @@ final class RangeRepair {
                 outcome = RequestOutcome.DONE;
                 unread.add(replica.self());
                 then.run();
-              } else if (!own.hasSharedFlaw() || hasTriedSnapshots) {
-                new SectorSearch(part, view, own, then).askMembers();
+              } else if (!own.hasSharedFlaw() || snapshots != null) {
+                new SectorSearch(part, view, own, snapshots, then).askMembers();
               } else if (skipsSharedFlaws) {
                 step(part.end(), view, then);
               } else {
-                repairSnapshots(part, () -> salvagePart(part, view, true, then));
+                repairSnapshots(part, tried -> salvagePart(part, view, tried, then));
               }
             });
   }
@@ -155,6 +161,7 @@ final class RangeRepair {
     private final Range part;
     private final long view;
     private final SalvagedRange own;
+    private final @Nullable RangeRepair snapshots;
     private final Runnable then;
     private final Iterator<SecondaryLink> members =
         List.copyOf(primaryRole.membership().members()).iterator();
@@ -172,13 +179,16 @@ final class RangeRepair {
     /** What the search before this one has found. It fills the gaps that the members leave. */
     private @Nullable SalvagedRange earlier;
 
-    SectorSearch(Range part, long view, SalvagedRange own, Runnable then) {
+    SectorSearch(
+        Range part, long view, SalvagedRange own, @Nullable RangeRepair snapshots, Runnable then) {
       this.part = part;
       this.view = view;
       this.own = own;
+      this.snapshots = snapshots;
       this.then = then;
       this.soFar = own;
       unanswered.remove(replica.self());
+      answers.put(replica.self(), own);
     }
 
     private boolean needsMoreSectors() {
@@ -276,6 +286,7 @@ final class RangeRepair {
         return;
       }
       boolean isWorthRetrying = !haveMembersAnswered || acceptUnlessAwaiting();
+      hasLeftUnverified |= soFar.unverifiedSectors() > 0;
       if (!soFar.isWhole()) {
         unread.addAll(unanswered);
         if (outcome != RequestOutcome.FAILED) {
@@ -301,6 +312,11 @@ final class RangeRepair {
       List<ServerId> silent = unanswered.stream().filter(this::mayVerify).toList();
       List<ServerId> failing = answers.keySet().stream().filter(this::mayReadLater).toList();
       unread.addAll(failing);
+      if (snapshots != null && snapshots.hasLeftUnverified && silent.isEmpty()) {
+        // A replica has answered only now, and this view can't prove that its block is current.
+        unread.addAll(snapshots.unread);
+        return true;
+      }
       if (silent.isEmpty()
           && failing.isEmpty()
           && (sendsAll || unanswered.stream().noneMatch(this::isCatchingUp))) {
@@ -375,7 +391,7 @@ final class RangeRepair {
      * any more, so those must win.
      */
     private void searchAgain() {
-      SectorSearch next = new SectorSearch(part, view, own, then);
+      SectorSearch next = new SectorSearch(part, view, own, snapshots, then);
       next.earlier = hasOtherVersion || soFar.lostSectors() < own.lostSectors() ? soFar : null;
       next.askMembers();
     }
