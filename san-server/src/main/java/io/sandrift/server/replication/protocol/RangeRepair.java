@@ -2,11 +2,15 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * that all in-sync replicas have lost is taken from an out-of-sync replica, if that provably has
  * the same version.
  *
- * <p>An unverified block (one whose checksum a power cut may have outdated) is replaced by another
- * replica's block that verifies and has all flushed writes. If there is none, it is accepted as it
- * is. Either way this is decided before a host reads the block, so its data never change
- * afterwards. An instance is used once.
+ * <p>An unverified block (one whose checksum is lost, or may have been outdated by a power cut) is
+ * replaced by another replica's block that verifies and has all flushed writes. It is accepted as
+ * it is only once every replica that may have such a block has been read; see {@link
+ * AwaitedReplicas}. Either way this is decided before a host reads the block, so its data never
+ * change afterwards. An instance is used once.
  */
 final class RangeRepair {
 
@@ -40,6 +45,9 @@ final class RangeRepair {
   /** Whether this repair is only for the snapshots' blocks of another one. */
   private boolean skipsSharedFlaws;
 
+  /** Whether a search has had to leave a block unverified. */
+  private boolean hasLeftUnverified;
+
   RangeRepair(
       Replica replica,
       PrimaryRole primaryRole,
@@ -56,8 +64,8 @@ final class RangeRepair {
   /**
    * Repairs one view, whichever replica is damaged.
    *
-   * @param reply gets DONE if the read should be retried, FAILED if some sector is lost in all
-   *     replicas, BUSY if an in-sync replica couldn't be asked
+   * @param reply gets DONE if the read should be retried, BUSY if a replica that may have the data
+   *     couldn't be read, and FAILED if some sector is lost, or the wait for that has timed out
    */
   void inAllCopies(long view, Reply reply) {
     sendsAll = true;
@@ -67,8 +75,8 @@ final class RangeRepair {
   /**
    * Repairs what the primary has lost, in whichever view.
    *
-   * @param then gets the servers that couldn't be asked for a sector that is still lost; this one,
-   *     if its replica can't be read or doesn't take the repair
+   * @param then gets the servers that couldn't be asked for a sector that is still flawed; this
+   *     one, if its replica can't be read or doesn't take the repair
    */
   void inAllViews(Consumer<Set<ServerId>> then) {
     next(
@@ -106,22 +114,25 @@ final class RangeRepair {
     }
     Range part =
         new Range(offset, Math.min(range.end() - offset, STEP_BYTES - offset % STEP_BYTES));
-    salvagePart(part, view, false, then);
+    salvagePart(part, view, null, then);
   }
 
   /** Repairs a snapshot's blocks in its own view, since that is the same in all replicas. */
-  private void repairSnapshots(Range part, Runnable then) {
+  private void repairSnapshots(Range part, Consumer<RangeRepair> then) {
     RangeRepair snapshots = new RangeRepair(replica, primaryRole, writes, oldCopies, part);
     snapshots.skipsSharedFlaws = true;
     snapshots.next(
         replica.store().views().iterator(),
         () -> {
           hasFound |= snapshots.hasFound;
-          then.run();
+          then.accept(snapshots);
         });
   }
 
-  private void salvagePart(Range part, long view, boolean hasTriedSnapshots, Runnable then) {
+  /**
+   * @param snapshots the repair of the part in the snapshots' views, once that has been tried
+   */
+  private void salvagePart(Range part, long view, @Nullable RangeRepair snapshots, Runnable then) {
     replica
         .store()
         .salvage(
@@ -133,12 +144,12 @@ final class RangeRepair {
                 outcome = RequestOutcome.DONE;
                 unread.add(replica.self());
                 then.run();
-              } else if (!own.hasSharedFlaw() || hasTriedSnapshots) {
-                new SectorSearch(part, view, own, then).askMembers();
+              } else if (!own.hasSharedFlaw() || snapshots != null) {
+                new SectorSearch(part, view, own, snapshots, then).askMembers();
               } else if (skipsSharedFlaws) {
                 step(part.end(), view, then);
               } else {
-                repairSnapshots(part, () -> salvagePart(part, view, true, then));
+                repairSnapshots(part, tried -> salvagePart(part, view, tried, then));
               }
             });
   }
@@ -150,6 +161,7 @@ final class RangeRepair {
     private final Range part;
     private final long view;
     private final SalvagedRange own;
+    private final @Nullable RangeRepair snapshots;
     private final Runnable then;
     private final Iterator<SecondaryLink> members =
         List.copyOf(primaryRole.membership().members()).iterator();
@@ -157,6 +169,7 @@ final class RangeRepair {
     private final Iterator<ServerId> replicas = replica.entry().replicas().iterator();
     private final Set<ServerId> unanswered = new HashSet<>(replica.entry().replicas());
     private final List<Answer.Salvaged> ofMembers = new ArrayList<>();
+    private final Map<ServerId, SalvagedRange> answers = new HashMap<>();
     private SalvagedRange soFar;
     private boolean haveMembersAnswered = true;
 
@@ -166,13 +179,16 @@ final class RangeRepair {
     /** What the search before this one has found. It fills the gaps that the members leave. */
     private @Nullable SalvagedRange earlier;
 
-    SectorSearch(Range part, long view, SalvagedRange own, Runnable then) {
+    SectorSearch(
+        Range part, long view, SalvagedRange own, @Nullable RangeRepair snapshots, Runnable then) {
       this.part = part;
       this.view = view;
       this.own = own;
+      this.snapshots = snapshots;
       this.then = then;
       this.soFar = own;
       unanswered.remove(replica.self());
+      answers.put(replica.self(), own);
     }
 
     private boolean needsMoreSectors() {
@@ -199,6 +215,7 @@ final class RangeRepair {
       if (answer instanceof Answer.Salvaged other) {
         soFar = soFar.with(other.salvage());
         ofMembers.add(other);
+        answers.put(server, other.salvage());
         unanswered.remove(server);
       } else {
         haveMembersAnswered = false;
@@ -246,13 +263,16 @@ final class RangeRepair {
             soFar.withOutdated(
                 old.salvage(),
                 offset ->
-                    primaryRole
-                        .missedWrites()
-                        .recency(server, old, part.offset() + offset, ofMembers));
+                    primaryRole.missedWrites().recency(server, old, block(offset), ofMembers));
+        answers.put(server, old.salvage());
         hasOtherVersion |= soFar.unverifiedSectors() < doubted;
         unanswered.remove(server);
       }
       askOldCopies();
+    }
+
+    private MissedWrites.Block block(int offset) {
+      return new MissedWrites.Block(part.offset() + offset, own.unchangedAt(offset));
     }
 
     private void send() {
@@ -261,13 +281,16 @@ final class RangeRepair {
         then.run();
         return;
       }
-      if (haveMembersAnswered && (sendsAll || unanswered.stream().noneMatch(this::isCatchingUp))) {
-        soFar = soFar.acceptUnverified();
+      if (!soFar.isWhole() && haveMembersAnswered && hasNewMember()) {
+        searchAgain();
+        return;
       }
+      boolean isWorthRetrying = !haveMembersAnswered || acceptUnlessAwaiting();
+      hasLeftUnverified |= soFar.unverifiedSectors() > 0;
       if (!soFar.isWhole()) {
         unread.addAll(unanswered);
         if (outcome != RequestOutcome.FAILED) {
-          outcome = haveMembersAnswered ? RequestOutcome.FAILED : RequestOutcome.BUSY;
+          outcome = isWorthRetrying ? RequestOutcome.BUSY : RequestOutcome.FAILED;
         }
       }
       boolean isBetter = soFar.flawedSectors() < own.flawedSectors();
@@ -279,6 +302,62 @@ final class RangeRepair {
       } else {
         step(part.end(), view, then);
       }
+    }
+
+    /**
+     * Accepts the unverified blocks, unless a replica that may have the right version hasn't been
+     * read. Returns whether hosts are to wait for such a replica.
+     */
+    private boolean acceptUnlessAwaiting() {
+      List<ServerId> silent = unanswered.stream().filter(this::mayVerify).toList();
+      List<ServerId> failing = answers.keySet().stream().filter(this::mayReadLater).toList();
+      unread.addAll(failing);
+      if (snapshots != null && snapshots.hasLeftUnverified && silent.isEmpty()) {
+        // A replica has answered only now, and this view can't prove that its block is current.
+        unread.addAll(snapshots.unread);
+        return true;
+      }
+      if (silent.isEmpty()
+          && failing.isEmpty()
+          && (sendsAll || unanswered.stream().noneMatch(this::isCatchingUp))) {
+        soFar = soFar.acceptUnverified();
+      } else {
+        soFar = soFar.withhold(own.unverifiedBlocks().filter(this::isCurrentEverywhere));
+      }
+      List<ServerId> expected = silent.stream().filter(primaryRole.awaited()::noteSilent).toList();
+      return !failing.isEmpty() || !expected.isEmpty();
+    }
+
+    private boolean isCurrentEverywhere(int offset) {
+      return replica.entry().replicas().stream()
+          .filter(server -> replica.entry().isBehind(server) && primaryRole.mayHaveOwnData(server))
+          .allMatch(server -> primaryRole.missedWrites().hasMissedNothing(server, block(offset)));
+    }
+
+    private boolean mayVerify(ServerId server) {
+      return blocksWantedFrom(server).findAny().isPresent();
+    }
+
+    /** Notes each unreadable block, so that their waits run at the same time. */
+    private boolean mayReadLater(ServerId server) {
+      SalvagedRange answer = Objects.requireNonNull(answers.get(server));
+      return blocksWantedFrom(server)
+              .filter(answer::isUnreadable)
+              .filter(at -> primaryRole.awaited().noteUnreadable(server, part.offset() + at))
+              .count()
+          > 0;
+    }
+
+    /** The unverified blocks that a server's replica may be able to replace. */
+    private IntStream blocksWantedFrom(ServerId server) {
+      if (replica.entry().inSync().contains(server)) {
+        return soFar.unverifiedBlocks();
+      }
+      return primaryRole.mayHaveOwnData(server)
+          ? soFar
+              .unverifiedBlocks()
+              .filter(at -> primaryRole.missedWrites().mayBeCurrent(server, block(at), ofMembers))
+          : IntStream.empty();
     }
 
     /**
@@ -298,7 +377,7 @@ final class RangeRepair {
                   outcome = RequestOutcome.BUSY;
                   unread.add(replica.self());
                   then.run();
-                } else if (countedAtStart.containsAll(countedMembers())) {
+                } else if (!hasNewMember()) {
                   primaryRole.copyAgain(part);
                   write();
                 } else {
@@ -312,9 +391,13 @@ final class RangeRepair {
      * any more, so those must win.
      */
     private void searchAgain() {
-      SectorSearch next = new SectorSearch(part, view, own, then);
-      next.earlier = soFar;
+      SectorSearch next = new SectorSearch(part, view, own, snapshots, then);
+      next.earlier = hasOtherVersion || soFar.lostSectors() < own.lostSectors() ? soFar : null;
       next.askMembers();
+    }
+
+    private boolean hasNewMember() {
+      return !countedAtStart.containsAll(countedMembers());
     }
 
     private List<SecondaryLink> countedMembers() {
