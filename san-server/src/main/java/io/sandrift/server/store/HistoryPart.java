@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * part. It then ends this part and begins the next, and {@link #nextBefore} says where to continue.
  *
  * @param firstGrain the number of the first grain within its stripe unit
- * @param doubts the blocks that a power cut has left unverified; they are never sent to another
- *     server
+ * @param doubts the blocks that are unverified; they stay so in the other copy
  * @param isCompressed whether the source keeps the stripe unit compressed; the part itself isn't
  */
 public record HistoryPart(
@@ -92,7 +91,7 @@ public record HistoryPart(
     return new HistoryPart(
         firstGrain,
         grains.stream().map(grain -> GrainHistory.of(grain.bytes().retainedSlice())).toList(),
-        List.of(),
+        doubts,
         isCompressed);
   }
 

@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -79,10 +80,13 @@ final class UnitDamage {
       throws IOException, RocksDBException {
     ResolvedUnit map = records.resolve(unit, view, false);
     markSealedAsDamaged(map, offset, length);
+    ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
     for (int at = offset - offset % BlockMasks.BYTES;
         at < offset + length;
         at += BlockMasks.BYTES) {
       if (map.slotAt(at) != Patch.NO_SLOT) {
+        // Only a read finds that a block has lost its checksum.
+        slots.salvage(mainExtent, map.slotAt(at), at, block.clear());
         slots.acceptUnverified(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
       }
     }
@@ -179,6 +183,11 @@ final class UnitDamage {
     }
   }
 
+  private static boolean isWithheld(ReadableSectors sectors, int first) {
+    ReadableSectors.Flaw flaw = sectors.flaws().get(first);
+    return flaw != null && BlockChecksum.isWithheld(flaw.sum());
+  }
+
   /** The caller holds the unit's lock exclusively. */
   void repair(@Nullable View view, int offset, ReadableSectors good)
       throws IOException, RocksDBException {
@@ -201,6 +210,10 @@ final class UnitDamage {
           records.merges().cancel(unit);
           slots.replaceUnverified(mainExtent, map.slotAt(at), at, good.block(first));
         }
+      } else if (here.doubted().get(first) && isWithheld(good, first) && !isWithheld(here, first)) {
+        int at = offset + first * ReadableSectors.BYTES;
+        long sum = BlockChecksum.withheld(Objects.requireNonNull(here.flaws().get(first)).sum());
+        slots.markUnverified(mainExtent, map.slotAt(at), at, sum);
       }
     }
     for (int sector = wanted.nextSetBit(0); sector >= 0; ) {

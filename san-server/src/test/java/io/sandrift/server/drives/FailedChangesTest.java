@@ -151,6 +151,7 @@ class FailedChangesTest {
     shortWriteBytes = BLOCK + 512;
 
     assertThatIOException().isThrownBy(() -> file.write(blocks(3, 3), BLOCK));
+    file.acceptUnverified(2 * BLOCK);
 
     assertThat(read(1)).isEqualTo(blocks(1, 3));
     assertThat(read(2)).isEqualTo(blocks(1, 1).put(0, blocks(1, 3), 0, 512));
@@ -173,6 +174,7 @@ class FailedChangesTest {
     punchFailure = "Input/output error";
 
     assertThatIOException().isThrownBy(() -> file.punch(BLOCK, BLOCK));
+    file.acceptUnverified(BLOCK);
 
     assertThat(read(1)).isEqualTo(blocks(1, 2));
   }

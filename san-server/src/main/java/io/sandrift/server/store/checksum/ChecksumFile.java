@@ -166,11 +166,13 @@ final class ChecksumFile implements Closeable {
     for (int i = 0; i < count; i++) {
       long stored = bytes.getLong(i * Long.BYTES);
       checksums[i] = BlockChecksum.unseal(stored, first + i);
-      isDamaged |= stored != 0 && checksums[i] == BlockChecksum.NONE;
+      isDamaged |=
+          checksums[i] == BlockChecksum.LOST
+              && stored != BlockChecksum.seal(checksums[i], first + i);
     }
     if (isDamaged && damagedPages.add(first / BLOCKS_PER_PAGE) && damagedPages() <= MAX_LOGGED) {
       LOG.warn(
-          "page {} of {} is damaged, so up to {} blocks have no checksum until the next scrub; check the disk",
+          "page {} of {} is damaged, so up to {} blocks are unverified; check the disk",
           first / BLOCKS_PER_PAGE,
           path,
           BLOCKS_PER_PAGE);

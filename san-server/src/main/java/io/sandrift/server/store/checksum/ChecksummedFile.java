@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>After a power cut, the blocks of marked regions are <em>unverified</em>. A block that matches
  * its checksum is good. One that doesn't was either written just before the power cut, or is
  * corrupt. It stays unverified until the caller {@linkplain #acceptUnverified accepts} it,
- * {@linkplain #markDamaged marks it as damaged}, or {@linkplain #replaceUnverified replaces} it.
+ * {@linkplain #markDamaged marks it as damaged}, or {@linkplain #replaceUnverified replaces} it. A
+ * block whose checksum is missing or corrupt is unverified too, once it has been read.
  *
  * <p>After a failed sync, Linux may drop the pages that it couldn't write, and then reads their
  * older bytes, which match their older checksums. So from then on, spans with unsynced changes
@@ -180,9 +181,7 @@ public final class ChecksummedFile implements ExtentFile {
   /** How many blocks from an index on match their checksums, up to the first that doesn't. */
   private static int matching(ByteBuffer blocks, int index, long[] expected) {
     for (int i = 0; i < expected.length; i++) {
-      if (expected[i] != BlockChecksum.NONE
-          && !BlockChecksum.verifies(
-              expected[i], BlockChecksum.crc(blocks, index + i * BLOCK_BYTES))) {
+      if (!BlockChecksum.passes(expected[i], BlockChecksum.crc(blocks, index + i * BLOCK_BYTES))) {
         return i;
       }
     }
@@ -384,11 +383,14 @@ public final class ChecksummedFile implements ExtentFile {
     }
   }
 
-  /** Marks an unverified block as damaged, for a caller that knows that it wasn't written. */
+  /**
+   * Marks an unverified block as damaged, for a caller that knows that it wasn't written. A block
+   * whose checksum is lost stays unverified.
+   */
   public void markDamaged(long position) throws IOException {
     synchronized (locks.of(position)) {
       long sum = rescueBlock(position, ByteBuffer.allocate(BLOCK_BYTES));
-      if (BlockChecksum.isUnverified(sum)) {
+      if (BlockChecksum.isStale(sum)) {
         checksums.put(blockAt(position), BlockChecksum.mismatched(sum));
         inspector.noteDamage(position, "doesn't match its checksum");
       }
@@ -541,7 +543,7 @@ public final class ChecksummedFile implements ExtentFile {
                 & ~BlockChecksum.sectorsWithin(from, from + part.remaining());
     block.clear().put(from, part, part.position(), part.remaining());
     return BlockChecksum.isUnverified(damaged)
-        ? damaged
+        ? BlockChecksum.LOST // its checksum must no longer show that it is unchanged
         : BlockChecksum.of(BlockChecksum.crc(block, 0), lost);
   }
 

@@ -97,10 +97,11 @@ public record CompressedSlot(SlotPool pool, long slot, FrameTable frames) {
     return damaged;
   }
 
+  /** A block that has only lost its checksum doesn't count: frames and headers have CRCs. */
   private static boolean isAnyFlawed(long @Nullable [] flaws, int start, int bytes) {
     return flaws != null
         && Arrays.stream(flaws, start / BlockMasks.BYTES, (start + bytes) / BlockMasks.BYTES)
-            .anyMatch(BlockChecksum::isFlawed);
+            .anyMatch(sum -> BlockChecksum.isFlawed(sum) && !BlockChecksum.isLost(sum));
   }
 
   private static boolean decode(ByteBuffer frame, int offset, ByteBuffer part) {
@@ -138,7 +139,8 @@ public record CompressedSlot(SlotPool pool, long slot, FrameTable frames) {
 
   private long[] originalChecksums(int grain) throws IOException {
     try (Scratch header = new Scratch(BlockMasks.BYTES)) {
-      return pool.rescue(slot, 0, header.bytes(), ReadSource.CACHE) == null
+      long[] flaws = pool.rescue(slot, 0, header.bytes(), ReadSource.CACHE);
+      return !isAnyFlawed(flaws, 0, BlockMasks.BYTES)
           ? UnitFrames.checksums(header.bytes(), grain)
           : new long[BlockMasks.PER_GRAIN];
     }
@@ -164,12 +166,13 @@ public record CompressedSlot(SlotPool pool, long slot, FrameTable frames) {
     return run.length() > 0 && pool.isDamaged(slot, run.offset(), run.length());
   }
 
-  /** Declares each block that a power cut has left unverified either good or damaged. */
+  /** Declares each unverified block either good or damaged. */
   public void resolveUnverified() throws IOException {
     int end = pool.slotBytes();
     for (int at = 0; at < end && pool.isUnverified(slot, at, end - at); at += BlockMasks.BYTES) {
       if (pool.isUnverified(slot, at, BlockMasks.BYTES)) {
         pool.markDamaged(slot, at);
+        pool.acceptUnverified(slot, at, BlockMasks.BYTES); // if its checksum is lost
       }
     }
   }
