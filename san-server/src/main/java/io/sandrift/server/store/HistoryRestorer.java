@@ -237,12 +237,7 @@ final class HistoryRestorer {
                 .salvage(
                     records.mainExtent(unit), slot, run.offset(), found.nioBuffer(0, run.length()));
       } catch (IOException e) {
-        int blocks =
-            BlockMasks.touched(BlockMasks.grainOf(run.offset()), run.offset(), run.length());
-        if (isInSync && (blocks & content.damaged()) != 0) {
-          throw e; // the error may pass, and the source has nothing to put in that block's place
-        }
-        return blocks; // writing the blocks may repair them
+        return unequalAfterError(slot, run, content);
       }
       int unequal = 0;
       for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
@@ -265,6 +260,26 @@ final class HistoryRestorer {
     } finally {
       found.release();
     }
+  }
+
+  /**
+   * Writing an unreadable block may repair it. But the error may pass, so a block stays if the
+   * source has lost its own, and their checksums show the same version.
+   */
+  private int unequalAfterError(int slot, BlockMasks.Run run, GrainHistory.Content content)
+      throws IOException {
+    int blocks = BlockMasks.touched(BlockMasks.grainOf(run.offset()), run.offset(), run.length());
+    for (int at = run.offset(); at < run.offset() + run.length(); at += BlockMasks.BYTES) {
+      long damage = content.damageAt(at);
+      if (damage != BlockChecksum.NONE
+          && damage
+              == BlockChecksum.mismatched(
+                  records.slots().checksum(records.mainExtent(unit), slot, at))
+          && !BlockChecksum.isVoid(damage)) {
+        blocks &= ~BlockMasks.at(at);
+      }
+    }
+    return blocks;
   }
 
   /**

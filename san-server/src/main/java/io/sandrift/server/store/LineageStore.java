@@ -567,9 +567,10 @@ public final class LineageStore implements Stage, ExtentUsage {
     Set<Long> borrowed = new HashSet<>();
     Function<UnitIo.Work, IoStatus> exclusive =
         step -> {
-          // A copy that is out of sync can get all its blocks again from the source.
+          // A copy that is out of sync can get its blocks again from a source without damage.
           Supplier<IoStatus> change =
-              acceptingLossIf(!isInSync, () -> io.exclusive(unit, "restored", step));
+              acceptingLossIf(
+                  !isInSync && !part.isDamaged(), () -> io.exclusive(unit, "restored", step));
           // An empty part brings a trim, which a copy on a full disk needs to catch up.
           return part.isEmpty()
               ? rewriter.borrowingFor(unit, change, borrowed)

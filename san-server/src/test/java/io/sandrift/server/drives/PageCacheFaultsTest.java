@@ -3,6 +3,7 @@ package io.sandrift.server.drives;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.drives.Host.Command;
 import io.sandrift.server.drives.Host.Kind;
@@ -305,6 +306,22 @@ class PageCacheFaultsTest {
 
     drive.failSectors(EXTENTS::equals);
     start();
+    drive.recover();
+
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void aResyncLeavesAnUnreadableBlockThatItsSourceHasLost() {
+    drive.change(EXTENTS, file -> file.weaken(5));
+    CompletableFuture<HistoryPart> read = new CompletableFuture<>();
+    volume.readHistory(0, HistoryPart.Place.startOf(0), 1, ReadSource.DISK, read::complete);
+    assertThat(read.join().isDamaged()).isTrue();
+
+    CompletableFuture<IoStatus> restored = new CompletableFuture<>();
+    volume.restoreHistory(0, read.join(), false, restored::complete);
+    assertThat(restored.join()).isEqualTo(IoStatus.OK);
+    read.join().release();
     drive.recover();
 
     assertThat(host.unreadableBlocks()).isZero();

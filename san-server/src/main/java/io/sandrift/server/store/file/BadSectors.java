@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Retries a failed read or write, and distinguishes a bad sector from a disk that fails as a whole.
@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class BadSectors {
   private static final int ATTEMPTS = 3;
   private static final int PAGE_BYTES = 4096;
+
+  /** A disk with hundreds of bad sectors must still start. */
+  private static final Duration MAX_TOTAL_WAIT = Duration.ofMinutes(5);
 
   /** A read or write that can be repeated. */
   public interface Access {
@@ -25,8 +28,8 @@ public final class BadSectors {
   /** A scratch file on the same disk, used to test whether the disk works. */
   private final Path probe;
 
-  /** Guarded by this. */
-  private @Nullable Long firstWaitNanos;
+  /** How long its calls have waited in vain. */
+  private final AtomicLong wastedNanos = new AtomicLong();
 
   private BadSectors(FileLayer layer, Path probe) {
     this.layer = layer;
@@ -60,22 +63,19 @@ public final class BadSectors {
   }
 
   /**
-   * As {@link #attempt}, for a start whose data are lost if the access fails. It keeps trying until
-   * a timeout, which all such calls of this object share.
+   * As {@link #attempt}, for a start whose data are lost if the access fails. Each access has its
+   * own timeout, until the calls of this object have waited in vain for {@link #MAX_TOTAL_WAIT}.
    */
   public boolean attemptUntilTimeout(Access access) throws IOException {
+    long began = System.nanoTime();
     while (!attempt(access)) {
-      if (!layer.awaitBadSectors(waited())) {
+      Duration waited = Duration.ofNanos(System.nanoTime() - began);
+      if (wastedNanos.get() >= MAX_TOTAL_WAIT.toNanos() || !layer.awaitBadSectors(waited)) {
+        wastedNanos.addAndGet(waited.toNanos());
         return false;
       }
     }
     return true;
-  }
-
-  private synchronized Duration waited() {
-    long now = System.nanoTime();
-    firstWaitNanos = firstWaitNanos == null ? now : firstWaitNanos;
-    return Duration.ofNanos(now - firstWaitNanos);
   }
 
   /**

@@ -75,7 +75,7 @@ public interface FileLayer {
   /**
    * Waits before a start reads a bad sector again, which it would otherwise declare lost.
    *
-   * @param waited since that start has met the first such sector
+   * @param waited for this sector so far
    * @return false if the start has waited long enough
    */
   default boolean awaitBadSectors(Duration waited) {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** The {@link FileLayer} that uses the operating system's real files. */
 public final class SystemFiles implements FileLayer {
 
-  /** How long a start tries bad sectors again. All of the disk's volumes wait meanwhile. */
+  /** How long a start tries a bad sector again. All of the disk's volumes wait meanwhile. */
   private static final Duration BAD_SECTOR_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration BAD_SECTOR_PAUSE = Duration.ofSeconds(1);
