@@ -8,7 +8,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -27,66 +30,77 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
   /**
-   * Overwrites the devices that aren't blank, all at once. That must precede their encryption,
-   * which would leave the former contents readable.
+   * Overwrites the devices that may have been used, all at once. That must precede their
+   * encryption, which would leave the former contents readable. Other disks can be changed
+   * meanwhile.
    *
    * @param devices as the user has seen them, and agreed to erase them
+   * @param wipes whether the user has asked for erasure, so that none of them counts as blank
    * @param progress takes lines for the user, on any thread
    * @return the same devices, as they are now
    */
-  public List<Device> overwrite(List<Device> devices, Consumer<String> progress)
+  public List<Device> overwrite(List<Device> devices, boolean wipes, Consumer<String> progress)
       throws IOException {
-    try (Closeable alone = files.lock()) {
-      List<Device> used = new ArrayList<>();
-      for (Device device : devices) {
-        requireUnchanged(device);
-        if (mayHavePlaintext(device)) {
-          used.add(device);
+    Map<Device, DeviceZeroing> used = new LinkedHashMap<>();
+    try {
+      try (Closeable alone = files.lock()) {
+        for (Device device : devices) {
+          requireUnchanged(device);
+          if (mayHavePlaintext(device, wipes)) {
+            progress.accept(
+                "Overwriting %s with zeros, which takes a hard disk about 90 minutes for each TiB. After an interruption, repeat the command with --wipe."
+                    .formatted(device.path()));
+            forgetDisksOn(device);
+            wipe(device);
+            used.put(device, new DeviceZeroing(tools, device));
+          }
         }
       }
-      zeroTogether(used, progress);
-      List<Device> now = new ArrayList<>();
-      for (Device device : devices) {
-        now.add(used.contains(device) ? scanOverwritten(device) : device);
+      runTogether(used.values(), progress);
+    } finally {
+      for (DeviceZeroing zeroing : used.values()) {
+        zeroing.close();
       }
-      return now;
     }
+    List<Device> now = new ArrayList<>();
+    for (Device device : devices) {
+      now.add(used.containsKey(device) ? scanOverwritten(device) : device);
+    }
+    return now;
   }
 
   /** Even a former encrypted disk may, from before its encryption. */
-  private boolean mayHavePlaintext(Device device) throws IOException {
+  private boolean mayHavePlaintext(Device device, boolean wipes) throws IOException {
     boolean isHalfEncrypted =
         files.unfinished(device).isPresent()
             && device.signatures().stream().anyMatch(Device.Signature::isLuks);
-    return !device.contents().isEmpty() && !isHalfEncrypted;
+    return !isHalfEncrypted
+        && (wipes || !device.contents().isEmpty() || DeviceZeroing.findsData(device));
   }
 
-  private void zeroTogether(List<Device> devices, Consumer<String> progress) throws IOException {
+  /** Returns once all have ended, also after a failure. */
+  private static void runTogether(Collection<DeviceZeroing> all, Consumer<String> progress)
+      throws IOException {
     ExecutorService threads = Executors.newCachedThreadPool();
-    List<CompletableFuture<Void>> runs = new ArrayList<>();
     try {
-      for (Device device : devices) {
-        progress.accept(
-            "Overwriting %s with zeros, which takes a hard disk about 90 minutes for each TiB. After an interruption, repeat the command."
-                .formatted(device.path()));
-        forgetDisksOn(device);
-        wipe(device);
-        runs.add(CompletableFuture.runAsync(() -> zero(device, progress), threads));
-      }
-      CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new)).join();
+      CompletableFuture.allOf(
+              all.stream()
+                  .map(each -> CompletableFuture.runAsync(() -> run(each, progress), threads))
+                  .toArray(CompletableFuture<?>[]::new))
+          .join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof UncheckedIOException failure) {
         throw failure.getCause();
       }
       throw e;
     } finally {
-      threads.shutdownNow();
+      threads.shutdown();
     }
   }
 
-  private void zero(Device device, Consumer<String> progress) {
+  private static void run(DeviceZeroing zeroing, Consumer<String> progress) {
     try {
-      new DeviceZeroing(tools, device).run(progress);
+      zeroing.run(progress);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -95,7 +109,10 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
   private Device scanOverwritten(Device before) throws IOException {
     tools.succeeds("udevadm", "settle"); // udev reads a device that was written
     Device now = new DeviceScan(tools, files).named(before.path());
-    if (!now.use().isEmpty() || !now.signatures().isEmpty()) {
+    if (!now.use().isEmpty()
+        || !now.signatures().isEmpty()
+        || !now.serial().equals(before.serial())
+        || now.bytes() != before.bytes()) {
       throw changed(before);
     }
     return now;

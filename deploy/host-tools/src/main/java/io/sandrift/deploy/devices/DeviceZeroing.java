@@ -1,48 +1,83 @@
 package io.sandrift.deploy.devices;
 
 import io.sandrift.volume.text.Words;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Overwrites a whole device with zeros, which takes a large hard disk a day. It works from the end
- * to the start, and notes its progress in the first block. So an interrupted device never looks
- * blank, and the next run continues there.
+ * to the start, and notes its progress in the first block, until formatting replaces that. So an
+ * interrupted device never looks blank, and the next run continues there. One thread at a time.
+ *
+ * <p>It keeps the device open. Other commands then find it in use, and Linux gives its name to no
+ * other drive.
  */
-record DeviceZeroing(DiskPrograms tools, Device device) {
+final class DeviceZeroing implements Closeable {
   private static final long STEP_BYTES = 4L << 30;
   private static final Duration STEP_TIMEOUT = Duration.ofHours(1);
   private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
-  private static final int NOTE_BYTES = 4096;
+  /** These take a hard disk about ten seconds. */
+  private static final int SAMPLES = 1024;
+
+  private static final int BLOCK_BYTES = 4096;
   private static final String NOTE = "Sandrift erases this device, format 1: %d of %d bytes left\n";
   private static final Pattern NOTE_FORM = Pattern.compile(NOTE.replace("%d", "(\\d{1,18})"));
 
+  private final DiskPrograms tools;
+  private final Device device;
+  private final RandomAccessFile file;
+
+  /** Opens a device whose signatures are wiped. */
+  DeviceZeroing(DiskPrograms tools, Device device) throws IOException {
+    this.tools = tools;
+    this.device = device;
+    this.file = new RandomAccessFile(device.path(), "rw");
+  }
+
+  /** Whether samples from all over a device have anything but zeros. */
+  static boolean findsData(Device device) throws IOException {
+    byte[] block = new byte[BLOCK_BYTES];
+    try (RandomAccessFile file = new RandomAccessFile(device.path(), "r")) {
+      for (int i = 0; i < SAMPLES; i++) {
+        file.seek(device.bytes() / BLOCK_BYTES / SAMPLES * BLOCK_BYTES * i);
+        file.readFully(block);
+        if (!Arrays.equals(block, new byte[BLOCK_BYTES])) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /**
-   * Runs once the device's signatures are wiped.
-   *
    * @param progress takes a line now and then
    */
   void run(Consumer<String> progress) throws IOException {
-    long total = bytesLeft();
+    // A device with a signature was used again after any note was made.
+    long total = device.signatures().isEmpty() ? notedBytesLeft() : device.bytes();
     long began = System.nanoTime();
     long reported = began;
-    for (long left = total; left > 0; ) {
-      note(left);
-      // The last step is short, so that its interruption leaves no data without the note.
-      long from =
-          left <= NOTE_BYTES ? 0 : Math.max(NOTE_BYTES, (left - 1) / STEP_BYTES * STEP_BYTES);
+    note(total);
+    for (long left = total; left > BLOCK_BYTES; ) {
+      long from = Math.max(BLOCK_BYTES, (left - 1) / STEP_BYTES * STEP_BYTES);
       zero(from, left - from);
+      if (notedBytesLeft() != left) {
+        throw new IOException("another program has written to " + device + "; check what uses it");
+      }
       left = from;
+      note(left);
       long now = System.nanoTime();
-      if (left > 0 && now - reported >= REPORT_INTERVAL.toNanos()) {
+      if (now - reported >= REPORT_INTERVAL.toNanos()) {
         reported = now;
         Duration rest = Duration.ofNanos((long) ((double) (now - began) * left / (total - left)));
         progress.accept(
@@ -52,27 +87,23 @@ record DeviceZeroing(DiskPrograms tools, Device device) {
     }
   }
 
-  /** A device with a signature was used again after the note was made. */
-  private long bytesLeft() throws IOException {
-    byte[] block = new byte[NOTE_BYTES];
-    try (RandomAccessFile file = new RandomAccessFile(device.path(), "r")) {
-      file.readFully(block);
-    }
+  /** All of them if there is no note. */
+  private long notedBytesLeft() throws IOException {
+    byte[] block = new byte[BLOCK_BYTES];
+    file.seek(0);
+    file.readFully(block);
     Matcher note = NOTE_FORM.matcher(new String(block, StandardCharsets.US_ASCII));
-    return device.signatures().isEmpty()
-            && note.lookingAt()
-            && Long.parseLong(note.group(2)) == device.bytes()
+    return note.lookingAt() && Long.parseLong(note.group(2)) == device.bytes()
         ? Math.min(device.bytes(), Long.parseLong(note.group(1)))
         : device.bytes();
   }
 
   private void note(long left) throws IOException {
-    byte[] text = NOTE.formatted(left, device.bytes()).getBytes(StandardCharsets.US_ASCII);
-    try (RandomAccessFile file = new RandomAccessFile(device.path(), "rw")) {
-      file.getFD().sync(); // the zeros that the note confirms
-      file.write(Arrays.copyOf(text, NOTE_BYTES));
-      file.getFD().sync();
-    }
+    String text = String.format(Locale.ROOT, NOTE, left, device.bytes());
+    file.getFD().sync(); // the zeros that the note confirms
+    file.seek(0);
+    file.write(Arrays.copyOf(text.getBytes(StandardCharsets.US_ASCII), BLOCK_BYTES));
+    file.getFD().sync();
   }
 
   /**
@@ -86,5 +117,10 @@ record DeviceZeroing(DiskPrograms tools, Device device) {
     if (tools.attempt(STEP_TIMEOUT, punch).exitCode() != 0) {
       tools.run(STEP_TIMEOUT, List.of("blkdiscard", "--zeroout", from, bytes, device.path()));
     }
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
   }
 }

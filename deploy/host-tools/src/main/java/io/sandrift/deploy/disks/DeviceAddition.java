@@ -150,7 +150,9 @@ final class DeviceAddition {
     disks.tools.require(key.isPresent());
     DeviceFormatter formatter = new DeviceFormatter(disks.tools, disks.files);
     List<Device> devices =
-        key.isPresent() ? formatter.overwrite(plan.toFormat(), this::tell) : plan.toFormat();
+        key.isPresent()
+            ? formatter.overwrite(plan.toFormat(), options.wipes, this::tell)
+            : plan.toFormat();
     if (!devices.equals(plan.toFormat())) {
       // Overwriting may take a day, in which a rotation can retire the key.
       key = disks.keyForNewDisks(options.keyFile.keys(), true);

@@ -244,7 +244,7 @@ class DevicesIT {
     putPlaintext();
     machine.fails = command -> !makesHoles && command.contains("--punch-hole");
 
-    assertThat(overwrite()).singleElement().matches(now -> now.contents().isEmpty());
+    format(new DevicePlan(overwrite(), Map.of(), List.of()), Optional.of(KEY));
 
     assertThat(plaintext()).containsOnly(0);
   }
@@ -257,7 +257,26 @@ class DevicesIT {
     machine.cutsOffAfter = command -> false;
 
     assertThatThrownBy(() -> plan(false)).hasMessageContaining("data of an unknown kind");
-    assertThat(overwrite()).singleElement().matches(now -> now.contents().isEmpty());
+  }
+
+  @Test
+  void aRepeatedRunSkipsWhatIsOverwritten() throws IOException {
+    putPlaintext();
+    overwrite();
+
+    machine.fails = command -> command.contains("--punch-hole") || command.contains("--zeroout");
+
+    assertThat(overwrite()).hasSize(1);
+  }
+
+  @Test
+  void aDeviceThatOnlyLooksBlankIsOverwritten() throws IOException {
+    machine.run("dd", "if=/dev/urandom", "of=" + device, "bs=1M", "seek=100", "count=2");
+
+    new DeviceFormatter(machine.tools, machine.files)
+        .overwrite(plan(false).toFormat(), false, line -> {});
+
+    assertThat(plaintext()).containsOnly(0);
   }
 
   private void putPlaintext() throws IOException {
@@ -279,7 +298,7 @@ class DevicesIT {
 
   private List<Device> overwrite() throws IOException {
     return new DeviceFormatter(machine.tools, machine.files)
-        .overwrite(plan(true).toFormat(), line -> {});
+        .overwrite(plan(true).toFormat(), true, line -> {});
   }
 
   @Test
