@@ -213,7 +213,7 @@ def two_machines():
     assert b.accepts(old) == [True] and boots(b.etc, b.devices)
     unfinished = (b.cluster / "disk-keys").read_text()
     assert "may know the key" in b.run("disk rotate-key", 4) and b.accepts(old) == [True]
-    assert json.loads(b.run("disk rotate-key --keep-authority -o json"))["finished"]
+    assert json.loads(b.run("disk rotate-key --keep-key -o json"))["finished"]
     assert b.accepts(old) == [False] and boots(b.etc, b.devices)
     assert "add --new" in a.run("disk rotate-key", 4)
     assert "State rotated" in a.ask("disk key-status")
@@ -230,7 +230,7 @@ def two_machines():
 
     a.ask("disk remove a:d3")
     a.ask(f"disk add {spare} --wipe -y")
-    assert all(a.accepts(new))
+    assert "Overwriting" in transcript[-1] and all(a.accepts(new))
 
     assert "cluster rotate-keys" in a.run("disk rotate-key --new", 4)
     a.run("cluster rotate-keys")
@@ -251,7 +251,8 @@ def two_machines():
     a.ask("cluster recover --yes --is-off b")
     until(lambda: a.attempt("disk key-status").returncode == 0, 180, "the restart of a")
     assert a.stored_keys() == [newest, new]
-    assert json.loads(a.run("disk rotate-key -o json"))["waitingServers"] == ["b"]
+    assert "may know the key" in a.run("disk rotate-key", 4)
+    assert json.loads(a.run("disk rotate-key --keep-key -o json"))["waitingServers"] == ["b"]
     assert a.stored_keys() == [newest, new] and all(a.accepts(newest)) and boots(a.etc, a.devices)
 
 

@@ -64,8 +64,14 @@ final class DiskRotateKeyCommand implements Runnable {
   @Option(
       names = "--keep-authority",
       description =
-          "Make or use the new key although a machine has left. Give this only if that machine's system disk is safe, since whoever has it may know the new key.")
+          "Make the key although a machine has left since the last 'cluster rotate-keys'. Whoever has that machine's system disk may be able to read the new key.")
   private boolean keepsAuthority;
+
+  @Option(
+      names = "--keep-key",
+      description =
+          "Continue with the key of an earlier run, although a machine that knows it is down or has left. Give this only if that machine's system disk is safe.")
+  private boolean keepsKey;
 
   @Mixin private OutputOption output = new OutputOption();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -105,6 +111,7 @@ final class DiskRotateKeyCommand implements Runnable {
         DiskKeyExposure.note(client, Objects.requireNonNull(begun), ensemble.roster());
         local.tell("Made a new disk key.");
       } else {
+        status(server); // fails if the catalog must be recovered first
         requireSecret(client, ensemble, earlier);
         local.tell("Continuing with the key of %s.".formatted(earlier.startedAt()));
       }
@@ -118,7 +125,7 @@ final class DiskRotateKeyCommand implements Runnable {
 
   private void requireSecret(
       CuratorFramework client, EnsembleState ensemble, DiskKeyRotation rotation) {
-    if (keepsAuthority) {
+    if (keepsKey) {
       DiskKeyExposure.note(client, rotation, ensemble.roster());
       return;
     }

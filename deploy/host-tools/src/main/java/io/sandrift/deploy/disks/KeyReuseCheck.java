@@ -19,7 +19,7 @@ record KeyReuseCheck(EnsembleState ensemble, DiskKeyRotation rotation, boolean i
   Optional<String> obstacle() {
     if (isExposed) {
       return Optional.of(
-          "a machine has left or was reinstalled, and may know the key of %s; run 'sandrift cluster rotate-keys', and then 'sandrift disk rotate-key --new'. If no former system disk can be in the wrong hands, add --keep-authority instead"
+          "a former machine may know the key of %s, since one has left or was reinstalled, or the cluster has no record of that; run 'sandrift cluster rotate-keys', and then 'sandrift disk rotate-key --new'. If no former system disk can be in the wrong hands, add --keep-key instead"
               .formatted(rotation.startedAt()));
     }
     List<String> missing =
@@ -30,7 +30,7 @@ record KeyReuseCheck(EnsembleState ensemble, DiskKeyRotation rotation, boolean i
     return missing.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s is down or leaving, and knows the key of %s; start it. If it is stolen, run 'sandrift server remove' and 'sandrift cluster rotate-keys', and then 'sandrift disk rotate-key --new'. If it is safe, add --keep-authority"
+            "%s is down or leaving, and knows the key of %s; start it. If it is stolen, run 'sandrift server remove' and 'sandrift cluster rotate-keys', and then 'sandrift disk rotate-key --new'. If it is safe, add --keep-key"
                 .formatted(Words.listed(missing), rotation.startedAt()));
   }
 

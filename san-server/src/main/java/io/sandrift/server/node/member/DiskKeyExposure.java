@@ -27,16 +27,15 @@ public record DiskKeyExposure(String newKey, int departures) {
 
   /**
    * Whether a machine that has left, or was reinstalled, may know a rotation's key. Without a
-   * record, any former machine may.
+   * record, as after a loss of ZooKeeper, nobody knows who has left.
    */
   public static boolean isPossible(
       CuratorFramework zookeeper, DiskKeyRotation rotation, Roster roster) {
-    return RevokedMachines.departures(roster)
-        > table(zookeeper)
-            .read(KEY)
-            .filter(record -> record.newKey.equals(rotation.newKey()))
-            .map(DiskKeyExposure::departures)
-            .orElse(0);
+    return table(zookeeper)
+        .read(KEY)
+        .filter(record -> record.newKey.equals(rotation.newKey()))
+        .filter(record -> record.departures == RevokedMachines.departures(roster))
+        .isEmpty();
   }
 
   private static ZnodeTable<DiskKeyExposure> table(CuratorFramework zookeeper) {

@@ -217,13 +217,13 @@ class DiskKeyRotationTest {
   }
 
   @Test
-  void anyFormerMachineMayKnowAKeyThatThePreviousReleaseHasMade() {
+  void aKeyWithoutARecordOfItsOwnMayBeKnown() {
     DiskKeys keys = DiskKeys.read(zookeeper);
-    DiskKeyExposure.note(zookeeper, keys.rotation(), rosterWithDepartures(1));
+    DiskKeyExposure.note(zookeeper, keys.rotation(), rosterWithDepartures(0));
 
     DiskKeyRotation next = keys.beginRotation(zookeeper, NOW).rotation();
 
-    assertThat(DiskKeyExposure.isPossible(zookeeper, next, rosterWithDepartures(1))).isTrue();
+    assertThat(DiskKeyExposure.isPossible(zookeeper, next, rosterWithDepartures(0))).isTrue();
   }
 
   private static Roster rosterWithDepartures(int count) {
