@@ -40,7 +40,7 @@ public final class TestPath implements TestExecutionListener {
       gzip head id install ln locale ls mkdir mkfifo mktemp mv printf readlink realpath rm rmdir sed
       sh sleep sort stat sync tail tar tee test timeout touch tr true truncate uname wc xargs
       blkdiscard blkid blockdev findmnt fsfreeze losetup lsblk mount nsenter setpriv setsid umount
-      unshare wipefs""";
+      fallocate unshare wipefs""";
 
   private static final List<Path> OF_CLASS = new ArrayList<>();
   private static final List<Path> OF_TESTS = new ArrayList<>();
