@@ -103,15 +103,15 @@ final class DiskRotateKeyCommand implements Runnable {
             ExitCode.NOT_FOUND,
             "this cluster has no disk key; 'sandrift disk add --encrypt' makes one");
       }
+      status(server); // fails if the catalog must be recovered first
       EnsembleState ensemble = LocalMachine.require(new RosterZnodes(client));
       DiskKeyRotation earlier = wantsNewKey ? null : known.rotation();
       if (earlier == null) {
-        requireReady(client, ensemble, server);
+        requireReady(client, ensemble);
         DiskKeyRotation begun = known.beginRotation(client, Instant.now()).rotation();
         DiskKeyExposure.note(client, Objects.requireNonNull(begun), ensemble.roster());
         local.tell("Made a new disk key.");
       } else {
-        status(server); // fails if the catalog must be recovered first
         requireSecret(client, ensemble, earlier);
         local.tell("Continuing with the key of %s.".formatted(earlier.startedAt()));
       }
@@ -136,7 +136,7 @@ final class DiskRotateKeyCommand implements Runnable {
     }
   }
 
-  private void requireReady(CuratorFramework client, EnsembleState ensemble, ServerDisks server) {
+  private void requireReady(CuratorFramework client, EnsembleState ensemble) {
     boolean trustsFormer =
         !keepsAuthority && !RevokedMachines.includeAllFormer(client, ensemble.roster());
     Optional<String> obstacle =
