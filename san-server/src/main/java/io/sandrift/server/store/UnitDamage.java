@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -79,10 +80,13 @@ final class UnitDamage {
       throws IOException, RocksDBException {
     ResolvedUnit map = records.resolve(unit, view, false);
     markSealedAsDamaged(map, offset, length);
+    ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
     for (int at = offset - offset % BlockMasks.BYTES;
         at < offset + length;
         at += BlockMasks.BYTES) {
       if (map.slotAt(at) != Patch.NO_SLOT) {
+        // Only a read finds that a block has lost its checksum.
+        slots.salvage(mainExtent, map.slotAt(at), at, block.clear());
         slots.acceptUnverified(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
       }
     }
@@ -144,11 +148,13 @@ final class UnitDamage {
       int at = offset + sector * ReadableSectors.BYTES;
       int within = at % BlockMasks.BYTES;
       if (sector == 0 || within == 0) {
+        boolean isUnreadable = false;
         try {
           long[] flaws = slots.salvage(mainExtent, map.slotAt(at), at - within, block.clear());
           sum = flaws == null ? BlockChecksum.NONE : flaws[0];
           lost = BlockChecksum.lostSectors(sum, BlockChecksum.crc(block, 0));
         } catch (IOException e) {
+          isUnreadable = true;
           Zeros.fill(block.clear());
           sum = checksumOfUnreadable(map.slotAt(at), at - within);
           lost = BlockChecksum.ALL_SECTORS; // a disk replaces a bad sector when it is written
@@ -157,7 +163,10 @@ final class UnitDamage {
             && within == 0
             && at + BlockMasks.BYTES <= offset + into.bytes().capacity()) {
           into.flaws()
-              .put(sector, new ReadableSectors.Flaw(sum, view.isWritable() && map.isFrozenAt(at)));
+              .put(
+                  sector,
+                  new ReadableSectors.Flaw(
+                      sum, view.isWritable() && map.isFrozenAt(at), isUnreadable));
         }
       }
       into.bytes().put(sector * ReadableSectors.BYTES, block, within, ReadableSectors.BYTES);
@@ -172,6 +181,11 @@ final class UnitDamage {
     } catch (IOException e) {
       return BlockChecksum.NONE;
     }
+  }
+
+  private static boolean isWithheld(ReadableSectors sectors, int first) {
+    ReadableSectors.Flaw flaw = sectors.flaws().get(first);
+    return flaw != null && BlockChecksum.isWithheld(flaw.sum());
   }
 
   /** The caller holds the unit's lock exclusively. */
@@ -196,6 +210,10 @@ final class UnitDamage {
           records.merges().cancel(unit);
           slots.replaceUnverified(mainExtent, map.slotAt(at), at, good.block(first));
         }
+      } else if (here.doubted().get(first) && isWithheld(good, first) && !isWithheld(here, first)) {
+        int at = offset + first * ReadableSectors.BYTES;
+        long sum = BlockChecksum.withheld(Objects.requireNonNull(here.flaws().get(first)).sum());
+        slots.markUnverified(mainExtent, map.slotAt(at), at, sum);
       }
     }
     for (int sector = wanted.nextSetBit(0); sector >= 0; ) {

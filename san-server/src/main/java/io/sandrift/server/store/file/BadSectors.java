@@ -3,21 +3,37 @@ package io.sandrift.server.store.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Retries a failed read or write, and distinguishes a bad sector from a disk that fails as a whole.
  * Only a bad sector is a reason to declare data lost, since the failure of a whole disk may be
- * temporary.
- *
- * @param probe a scratch file on the same disk, used to test whether the disk works
+ * temporary. So may a bad sector, for which a start therefore waits a while. Safe for all threads.
  */
-public record BadSectors(FileLayer layer, Path probe) {
+public final class BadSectors {
   private static final int ATTEMPTS = 3;
   private static final int PAGE_BYTES = 4096;
+
+  /** A disk with hundreds of bad sectors must still start. */
+  private static final Duration MAX_TOTAL_WAIT = Duration.ofMinutes(5);
 
   /** A read or write that can be repeated. */
   public interface Access {
     void run() throws IOException;
+  }
+
+  private final FileLayer layer;
+
+  /** A scratch file on the same disk, used to test whether the disk works. */
+  private final Path probe;
+
+  /** How long its calls have waited in vain. */
+  private final AtomicLong wastedNanos = new AtomicLong();
+
+  private BadSectors(FileLayer layer, Path probe) {
+    this.layer = layer;
+    this.probe = probe;
   }
 
   /** For the disk of one of a store's files. */
@@ -44,6 +60,22 @@ public record BadSectors(FileLayer layer, Path probe) {
       }
     }
     return false;
+  }
+
+  /**
+   * As {@link #attempt}, for a start whose data are lost if the access fails. Each access has its
+   * own timeout, until the calls of this object have waited in vain for {@link #MAX_TOTAL_WAIT}.
+   */
+  public boolean attemptUntilTimeout(Access access) throws IOException {
+    long began = System.nanoTime();
+    while (!attempt(access)) {
+      Duration waited = Duration.ofNanos(System.nanoTime() - began);
+      if (wastedNanos.get() >= MAX_TOTAL_WAIT.toNanos() || !layer.awaitBadSectors(waited)) {
+        wastedNanos.addAndGet(waited.toNanos());
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
