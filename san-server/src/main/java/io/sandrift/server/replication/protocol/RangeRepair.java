@@ -315,7 +315,7 @@ final class RangeRepair {
       if (snapshots != null && snapshots.hasLeftUnverified && silent.isEmpty()) {
         // A replica has answered only now, and this view can't prove that its block is current.
         unread.addAll(snapshots.unread);
-        return true;
+        return snapshots.outcome == RequestOutcome.BUSY;
       }
       if (silent.isEmpty()
           && failing.isEmpty()
