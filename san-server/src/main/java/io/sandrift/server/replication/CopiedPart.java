@@ -34,15 +34,6 @@ record CopiedPart(HistoryPart history, HistoryPart.@Nullable Place next, int byt
         0);
   }
 
-  /** The history with its unverified blocks, in buffers that stay valid until they are released. */
-  HistoryPart retainedHistory() {
-    return new HistoryPart(
-        history.firstGrain(),
-        history.retained().grains(),
-        history.doubts(),
-        history.isCompressed());
-  }
-
   boolean isEmptyUnit() {
     return history.lengthBytes() == 0;
   }

@@ -57,6 +57,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
   private final ReplicaLoop loop;
   private final BooleanSupplier isHeldBack;
   private final BooleanSupplier isInSync;
+  private final BooleanSupplier isAnotherInSync;
   private final Stage unlogged;
   private volatile boolean isClosed;
 
@@ -69,7 +70,8 @@ final class DiskReplicaStorage implements ReplicaStorage {
       int partition,
       ReplicaLoop loop,
       BooleanSupplier isHeldBack,
-      BooleanSupplier isInSync) {
+      BooleanSupplier isInSync,
+      BooleanSupplier isAnotherInSync) {
     this.store = store;
     this.views = views;
     this.layout = store.layout();
@@ -79,6 +81,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
     this.loop = loop;
     this.isHeldBack = isHeldBack;
     this.isInSync = isInSync;
+    this.isAnotherInSync = isAnotherInSync;
   }
 
   /** The range of this partition that a request covers. */
@@ -343,6 +346,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
     }
     long unit = unitAt(range.offset());
     int offset = layout.offsetInUnit(range.offset());
+    boolean hasOtherCopy = isAnotherInSync.getAsBoolean();
     submit(
         store
             .waits()
@@ -351,7 +355,13 @@ final class DiskReplicaStorage implements ReplicaStorage {
                 done ->
                     store
                         .extents()
-                        .repair(() -> views.view(good.view()), unit, offset, good.sectors(), done)),
+                        .repair(
+                            () -> views.view(good.view()),
+                            unit,
+                            offset,
+                            good.sectors(),
+                            hasOtherCopy,
+                            done)),
         Unpooled.EMPTY_BUFFER,
         status -> then.accept(written(status)));
   }
@@ -395,7 +405,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
         || part.history().endGrain() > endInUnit(range)) {
       then.accept(Written.FAILED);
     } else {
-      HistoryPart history = part.retainedHistory();
+      HistoryPart history = part.history().retained();
       boolean isMember = isInSync.getAsBoolean();
       change(
           range,

@@ -248,7 +248,8 @@ final class ReplicaLifecycle {
             number,
             context.loop(),
             this::isHeldBack,
-            this::isInSync);
+            this::isInSync,
+            this::isAnotherInSync);
     Replica replica =
         context.replicas().add(new PartitionId(volume.id(), number), copy, entry, at.idleSync());
     partition =
@@ -270,6 +271,12 @@ final class ReplicaLifecycle {
   private boolean isInSync() {
     ReplicatedPartition kept = partition;
     return kept != null && kept.replica().entry().inSync().contains(context.self());
+  }
+
+  private boolean isAnotherInSync() {
+    ReplicatedPartition kept = partition;
+    return kept != null
+        && kept.replica().entry().inSync().stream().anyMatch(each -> !each.equals(context.self()));
   }
 
   private void retired() {
