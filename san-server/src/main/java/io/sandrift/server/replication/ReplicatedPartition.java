@@ -106,11 +106,12 @@ final class ReplicatedPartition implements Stage {
     }
   }
 
-  /** See {@link PrimaryRole#verify}. Replicas in sync get the write, and so need no such care. */
+  /** See {@link PrimaryRole#verify}. A replica that counts as in sync may have just failed. */
   private void verifyAndChange(PrimaryRole primaryRole, BlockRequest request) {
     Range range = copy.rangeOf(request);
     if (range.isWholeBlocks()
-        || replica.entry().inSync().size() == replica.entry().replicas().size()) {
+        || (replica.entry().inSync().size() == replica.entry().replicas().size()
+            && !copy.mayHaveUnverified())) {
       change(primaryRole, request);
       return;
     }

@@ -6,7 +6,6 @@ import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
-import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -19,19 +18,28 @@ import java.util.stream.IntStream;
  * clone), in the form in which they are sent between servers for a repair. The encoding is the
  * view's number, then the bytes, the lost sectors and the unverified sectors (whose checksums a
  * power cut may have outdated), each preceded by its length. Only an answer has the unverified
- * sectors.
+ * sectors. A block that is listed as both lost and unverified is one that the drive has failed to
+ * read; release 0.8 takes it for lost.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
   private static final int SECTORS_IN_BLOCK = BlockChecksum.BLOCK_BYTES / ReadableSectors.BYTES;
 
+  private static final ReadableSectors.Flaw UNREADABLE =
+      new ReadableSectors.Flaw(BlockChecksum.NONE, false, true);
+
   /** Throws as {@link WireFields} does. */
   static SalvagedSectors read(ByteBuf in) {
-    return new SalvagedSectors(
-        in.readLong(),
+    long view = in.readLong();
+    ReadableSectors sectors =
         new ReadableSectors(
             ByteBuffer.wrap(counted(in)),
             BitSet.valueOf(counted(in)),
-            in.isReadable() ? BitSet.valueOf(counted(in)) : new BitSet()));
+            in.isReadable() ? BitSet.valueOf(counted(in)) : new BitSet());
+    sectors.lost().stream()
+        .filter(sectors.doubted()::get)
+        .forEach(first -> sectors.flaws().put(first, UNREADABLE));
+    sectors.doubted().andNot(sectors.lost());
+    return new SalvagedSectors(view, sectors);
   }
 
   private static byte[] counted(ByteBuf in) {
@@ -39,7 +47,9 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   }
 
   ByteBuf writeAnswerTo(ByteBuf out) {
-    return put(put(putBytes(out), sectors.lost()), sectors.doubted());
+    BitSet doubted = (BitSet) sectors.doubted().clone();
+    unreadableBlocks().forEach(offset -> doubted.set(offset / ReadableSectors.BYTES));
+    return put(put(putBytes(out), sectors.lost()), doubted);
   }
 
   /** An unverified sector repairs nothing, so it is sent as lost. */
@@ -101,15 +111,35 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   }
 
   @Override
-  public boolean isUnreadable(int offset) {
+  public IntStream unreadableBlocks() {
+    return sectors.flaws().entrySet().stream()
+        .filter(flaw -> flaw.getValue().isUnreadable())
+        .mapToInt(flaw -> flaw.getKey() * ReadableSectors.BYTES);
+  }
+
+  @Override
+  public boolean isLostAt(int offset) {
     int first = offset / ReadableSectors.BYTES;
-    return sectors.lost().get(first) && Zeros.isAll(sectors.block(first));
+    return !sectors.lost().get(first, first + SECTORS_IN_BLOCK).isEmpty();
   }
 
   @Override
   public SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency) {
     return new SalvagedSectors(
-        view, sectors.withOutdated(((SalvagedSectors) old).sectors, recency));
+        view,
+        sectors.withOutdated(
+            ((SalvagedSectors) old).sectors, offset -> usable(recency.apply(offset), offset)));
+  }
+
+  /**
+   * A block without a checksum may be from after the last power cut here. It may then have been
+   * flushed on this replica alone, after the other one had lost it.
+   */
+  private Recency usable(Recency recency, int offset) {
+    ReadableSectors.Flaw flaw = sectors.flaws().get(offset / ReadableSectors.BYTES);
+    return recency == Recency.FLUSHED && flaw != null && BlockChecksum.isVoid(flaw.sum())
+        ? Recency.UNKNOWN
+        : recency;
   }
 
   @Override

@@ -243,7 +243,8 @@ final class ClusterScenario implements Scenario {
     boolean writes = hasChecksums || snapshots.isEmpty();
     early.comeBack();
     useWhileDegraded(UNSURE_WAIT.multipliedBy(2 + random.nextInt(2)), writes);
-    if (snapshots.isEmpty()
+    if (hasChecksums
+        && snapshots.isEmpty()
         && logIn().isPresent()
         && host.unreadableBlocks() < Host.SIZE / DriveFile.PAGE) {
       site.met(early, Fault.KILL, early.id + ", which has met all its bad blocks");

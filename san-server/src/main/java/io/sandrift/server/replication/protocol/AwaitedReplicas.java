@@ -5,6 +5,8 @@ import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Times a primary's waits for replicas that may have the right version of an unverified block. Both
@@ -16,7 +18,7 @@ final class AwaitedReplicas {
   /** Beyond this number, the wait for the oldest unreadable block begins again. */
   static final int MAX_UNREADABLE = 4096;
 
-  private record Place(ServerId server, long offset) {}
+  private record Place(ServerId server, long view, long offset) {}
 
   private final Replica replica;
   private final Map<ServerId, Long> silentSince = new HashMap<>();
@@ -34,13 +36,26 @@ final class AwaitedReplicas {
     return isRecent(silentSince.getOrDefault(server, replica.now()));
   }
 
-  /** Notes that a server's drive has failed to read a block. Returns whether that may yet pass. */
-  boolean noteUnreadable(ServerId server, long offset) {
-    long since = unreadableSince.computeIfAbsent(new Place(server, offset), first -> replica.now());
-    if (unreadableSince.size() > MAX_UNREADABLE) {
+  /** Notes a server's answer, which ends the waits for it and for the blocks that it has read. */
+  void noteAnswer(ServerId server, long view, Range range, SalvagedRange answer) {
+    silentSince.remove(server);
+    Set<Long> unreadable =
+        answer.unreadableBlocks().mapToObj(at -> range.offset() + at).collect(Collectors.toSet());
+    for (long at = range.offset(); at < range.end(); at += Range.BLOCK_BYTES) {
+      if (unreadable.contains(at)) {
+        unreadableSince.putIfAbsent(new Place(server, view, at), replica.now());
+      } else {
+        unreadableSince.remove(new Place(server, view, at));
+      }
+    }
+    while (unreadableSince.size() > MAX_UNREADABLE) {
       unreadableSince.remove(unreadableSince.keySet().iterator().next());
     }
-    return isRecent(since);
+  }
+
+  /** Whether the read error that a server has reported for a block may yet pass. */
+  boolean mayBecomeReadable(ServerId server, long view, long offset) {
+    return isRecent(unreadableSince.getOrDefault(new Place(server, view, offset), replica.now()));
   }
 
   void follow(PartitionState entry) {

@@ -115,7 +115,9 @@ final class MissedWrites {
       boolean wasCurrent =
           block.unchanged == Unchanged.SINCE_ALL_WERE_IN_SYNC
               && record.isCoveredBy(replica.copy().record().cleared());
-      return wasCurrent ? Recency.FLUSHED : Recency.UNKNOWN;
+      if (!wasCurrent) {
+        return Recency.UNKNOWN;
+      }
     }
     return record.isUnsure() && !cutOff.contains(server) ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
   }

@@ -6,7 +6,7 @@ import java.util.stream.LongStream;
 /** A contiguous range of a partition's bytes. */
 public record Range(long offset, long length) {
 
-  private static final int BLOCK_BYTES = 4096;
+  static final int BLOCK_BYTES = 4096;
 
   public Range {
     if (offset < 0 || length < 1) {

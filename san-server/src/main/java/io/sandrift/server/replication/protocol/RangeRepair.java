@@ -285,6 +285,12 @@ final class RangeRepair {
         searchAgain();
         return;
       }
+      answers.forEach((server, its) -> primaryRole.awaited().noteAnswer(server, view, part, its));
+      // A resync or a move must not erase a lost block's copy for a read error that may pass.
+      answers.keySet().stream()
+          .filter(server -> !server.equals(replica.self()) && primaryRole.mayHaveOwnData(server))
+          .filter(server -> mayReadLater(server).anyMatch(soFar::isLostAt))
+          .forEach(unread::add);
       boolean isWorthRetrying = !haveMembersAnswered || acceptUnlessAwaiting();
       hasLeftUnverified |= soFar.unverifiedSectors() > 0;
       if (!soFar.isWhole()) {
@@ -310,7 +316,7 @@ final class RangeRepair {
      */
     private boolean acceptUnlessAwaiting() {
       List<ServerId> silent = unanswered.stream().filter(this::mayVerify).toList();
-      List<ServerId> failing = answers.keySet().stream().filter(this::mayReadLater).toList();
+      List<ServerId> failing = answers.keySet().stream().filter(this::mayVerifyLater).toList();
       unread.addAll(failing);
       if (snapshots != null && snapshots.hasLeftUnverified && silent.isEmpty()) {
         // A replica has answered only now, and this view can't prove that its block is current.
@@ -338,14 +344,16 @@ final class RangeRepair {
       return blocksWantedFrom(server).findAny().isPresent();
     }
 
-    /** Notes each unreadable block, so that their waits run at the same time. */
-    private boolean mayReadLater(ServerId server) {
-      SalvagedRange answer = Objects.requireNonNull(answers.get(server));
-      return blocksWantedFrom(server)
-              .filter(answer::isUnreadable)
-              .filter(at -> primaryRole.awaited().noteUnreadable(server, part.offset() + at))
-              .count()
-          > 0;
+    private boolean mayVerifyLater(ServerId server) {
+      return mayReadLater(server)
+          .anyMatch(at -> blocksWantedFrom(server).anyMatch(its -> its == at));
+    }
+
+    /** The blocks for which a server has answered with a read error that may yet pass. */
+    private IntStream mayReadLater(ServerId server) {
+      return Objects.requireNonNull(answers.get(server))
+          .unreadableBlocks()
+          .filter(at -> primaryRole.awaited().mayBecomeReadable(server, view, part.offset() + at));
     }
 
     /** The unverified blocks that a server's replica may be able to replace. */

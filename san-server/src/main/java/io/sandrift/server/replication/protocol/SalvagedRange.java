@@ -36,10 +36,13 @@ public interface SalvagedRange extends Content {
   Unchanged unchangedAt(int offset);
 
   /**
-   * Whether the drive has given nothing for the block at an offset. Unlike a wrong checksum, a read
-   * error may pass.
+   * The offsets of the blocks that this replica's drive has failed to read. Unlike a wrong
+   * checksum, a read error may pass.
    */
-  boolean isUnreadable(int offset);
+  IntStream unreadableBlocks();
+
+  /** Whether the block at an offset has a lost sector. */
+  boolean isLostAt(int offset);
 
   default int flawedSectors() {
     return lostSectors() + unverifiedSectors();

@@ -55,7 +55,7 @@ public final class BlockChecksum {
   private static final long LOW_BITS = 0xffff_ffffL;
   private static final int SHORT_CRC = 0xff_ffff;
 
-  /** Of a block that is unverified because its checksum is missing or corrupt. */
+  /** Of a block that is unverified because its checksum is missing or corrupt. Stored as none. */
   public static final long LOST = UNVERIFIED;
 
   public static final long OF_ZEROS = of(crc(Zeros.buffer(BLOCK_BYTES), 0), 0);
@@ -219,7 +219,7 @@ public final class BlockChecksum {
   }
 
   static long seal(long checksum, int block) {
-    if (checksum == NONE) {
+    if (checksum == NONE || checksum == LOST) {
       return 0;
     }
     long hash = (checksum | ((long) block << 34)) * 0x9e37_79b9_7f4a_7c15L;

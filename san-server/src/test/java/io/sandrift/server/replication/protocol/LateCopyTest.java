@@ -116,6 +116,32 @@ class LateCopyTest {
   }
 
   @Test
+  void aLaterReadErrorGetsItsOwnWait() {
+    ManyGrainsFixture copies = rottenWithUnreadableB();
+    read(copies);
+    copies.disk(copies.b).rotten.clear();
+    read(copies);
+    copies.pass(copies.world.unsureWait.toSeconds());
+
+    doubt(copies, copies.a, ROT);
+    copies.disk(copies.b).rotten.set(GRAIN);
+
+    assertThat(read(copies)).isEqualTo(RequestOutcome.BUSY);
+  }
+
+  @Test
+  void aCopyIsNotDroppedForAReadErrorWhereThePrimaryIsDamaged() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.disk(copies.a).rotten.set(GRAIN);
+    copies.disk(copies.b).isRotUnreadable = true;
+    copies.disk(copies.b).rotten.set(GRAIN);
+
+    copies.order(copies.a);
+
+    assertThat(copies.entry().replicas()).contains(copies.b.id);
+  }
+
+  @Test
   void aThirdCopyGetsTheBlockAsUnverified() {
     ManyGrainsFixture copies = rottenWithoutB(3);
     SimulatedServer third = copies.world.servers().get(2);
@@ -221,7 +247,7 @@ class LateCopyTest {
   private static ManyGrainsFixture rottenWithUnreadableB() {
     ManyGrainsFixture copies = flushed(2, 0);
     doubt(copies, copies.a, ROT);
-    copies.disk(copies.b).isRotSmall = false;
+    copies.disk(copies.b).isRotUnreadable = true;
     copies.disk(copies.b).rotten.set(GRAIN);
     return copies;
   }

@@ -49,7 +49,8 @@ final class SimulatedCopy implements ReplicaStorage {
    * @param value null if it has rotted
    * @param remainder the value, if the damage is so small that it still tells the version
    */
-  record Remains(Integer value, boolean isDoubted, boolean isWithheld, Integer remainder)
+  record Remains(
+      Integer value, boolean isDoubted, boolean isWithheld, boolean isUnreadable, Integer remainder)
       implements SalvagedRange {
     @Override
     public int lostSectors() {
@@ -76,12 +77,18 @@ final class SimulatedCopy implements ReplicaStorage {
 
     @Override
     public SalvagedRange withhold(IntStream offsets) {
-      return new Remains(value, isDoubted, isWithheld || offsets.count() > 0, remainder);
+      return new Remains(
+          value, isDoubted, isWithheld || offsets.count() > 0, isUnreadable, remainder);
     }
 
     @Override
-    public boolean isUnreadable(int offset) {
-      return value == null && remainder == null;
+    public IntStream unreadableBlocks() {
+      return isUnreadable ? IntStream.of(0) : IntStream.empty();
+    }
+
+    @Override
+    public boolean isLostAt(int offset) {
+      return value == null;
     }
 
     @Override
@@ -99,7 +106,7 @@ final class SimulatedCopy implements ReplicaStorage {
 
     @Override
     public SalvagedRange acceptUnverified() {
-      return new Remains(value, false, false, remainder);
+      return new Remains(value, false, false, isUnreadable, remainder);
     }
   }
 
@@ -176,6 +183,9 @@ final class SimulatedCopy implements ReplicaStorage {
 
   /** Grains that don't match a checksum from before a power cut. */
   final BitSet doubted = new BitSet();
+
+  /** Whether the rotten grains give read errors, and not wrong bytes. */
+  boolean isRotUnreadable;
 
   /** The unverified grains to which no copy has missed a write. */
   private final BitSet withheld = new BitSet();
@@ -364,6 +374,7 @@ final class SimulatedCopy implements ReplicaStorage {
                         rotten.get(grain) ? null : cache[grain],
                         doubted.get(grain),
                         withheld.get(grain),
+                        isRotUnreadable && rotten.get(grain),
                         isRotSmall ? cache[grain] : null)));
   }
 
