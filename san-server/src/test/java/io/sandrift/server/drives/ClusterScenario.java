@@ -236,14 +236,17 @@ final class ClusterScenario implements Scenario {
     Collections.shuffle(late, random);
     late.forEach(Machine::stayAway);
     Machine early = late.remove(0);
-    SilentDamage.cutPower(site);
+    SilentDamage damage = new SilentDamage(site, early, random);
+    damage.stopAll();
     // The last machine to stop may have dropped another's copy, which then counts as outdated.
-    boolean hasChecksums = !isWhole(site.map()) || SilentDamage.strike(early, site.story, random);
+    if (isWhole(site.map())) {
+      damage.strike();
+    }
     // A write to the volume would hide that a snapshot's block without a checksum is unchanged.
-    boolean writes = hasChecksums || snapshots.isEmpty();
+    boolean writes = damage.keepsChecksums() || snapshots.isEmpty();
     early.comeBack();
     useWhileDegraded(UNSURE_WAIT.multipliedBy(2 + random.nextInt(2)), writes);
-    if (hasChecksums
+    if (damage.keepsChecksums()
         && snapshots.isEmpty()
         && logIn().isPresent()
         && host.unreadableBlocks() < Host.SIZE / DriveFile.PAGE) {

@@ -24,30 +24,48 @@ final class SilentDamage {
     ZEROED
   }
 
-  private SilentDamage() {}
+  private final SimulatedSite site;
+  private final Machine damaged;
+  private final Random random;
+  private final Checksums checksums;
 
-  /** Cuts the power of all copies, after the kernels have written everything back. */
-  static void cutPower(SimulatedSite site) {
+  SilentDamage(SimulatedSite site, Machine damaged, Random random) {
+    this.site = site;
+    this.damaged = damaged;
+    this.random = random;
+    this.checksums =
+        FaultMix.pick(
+            random, List.of(Checksums.KEPT, Checksums.KEPT, Checksums.GARBLED, Checksums.ZEROED));
+  }
+
+  boolean keepsChecksums() {
+    return checksums == Checksums.KEPT;
+  }
+
+  /**
+   * Ends all copies' servers, after the kernels have written everything back. A copy that may have
+   * lost writes can't replace a block without a checksum, so the others then keep their power.
+   */
+  void stopAll() {
     synchronized (site) {
       for (Machine machine : site.holders()) {
         change(machine, "extents-", SilentDamage::writeBack);
         change(machine, "sums-", SilentDamage::writeBack);
       }
-      site.met(site.holders().get(0), Fault.BLACKOUT, "all copies");
+      for (Machine machine : site.holders()) {
+        boolean losesPower = keepsChecksums() || machine.equals(damaged);
+        site.met(machine, losesPower ? Fault.POWER_CUT : Fault.KILL, machine.id.value());
+      }
     }
   }
 
-  /** Damages a machine that is off. Returns whether its checksums were kept. */
-  static boolean strike(Machine machine, ScenarioLog story, Random random) {
-    Checksums checksums =
-        FaultMix.pick(
-            random, List.of(Checksums.KEPT, Checksums.KEPT, Checksums.GARBLED, Checksums.ZEROED));
-    change(machine, "extents-", file -> rot(file, random));
-    if (checksums != Checksums.KEPT) {
-      change(machine, "sums-", file -> overwrite(file, checksums, random));
+  /** Damages the machine, which is off. */
+  void strike() {
+    change(damaged, "extents-", file -> rot(file, random));
+    if (!keepsChecksums()) {
+      change(damaged, "sums-", file -> overwrite(file, checksums, random));
     }
-    story.tell("blocks of %s have rotted; its checksums are %s", machine.id, checksums);
-    return checksums == Checksums.KEPT;
+    site.story.tell("blocks of %s have rotted; its checksums are %s", damaged.id, checksums);
   }
 
   private static void change(Machine machine, String prefix, Consumer<DriveFile> change) {
