@@ -24,6 +24,9 @@ final class Machine {
   final List<Drive> drives = new ArrayList<>();
   final MemoryLocations locations;
 
+  /** If not, its server can't rule out a remount, and takes a kill for a power cut. */
+  final boolean showsMountId;
+
   private final SimulatedSite site;
   private final Random random;
   private final Thread administrator;
@@ -38,7 +41,7 @@ final class Machine {
     this.random = random;
     this.locations = new MemoryLocations(driveCount);
     this.administrator = new Thread(this::administer, id + "-administrator");
-    boolean showsMountId = random.nextBoolean();
+    this.showsMountId = random.nextBoolean();
     for (int i = 0; i < driveCount; i++) {
       drives.add(
           new Drive(

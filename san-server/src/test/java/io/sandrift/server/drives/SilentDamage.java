@@ -33,9 +33,10 @@ final class SilentDamage {
     this.site = site;
     this.damaged = damaged;
     this.random = random;
-    this.checksums =
-        FaultMix.pick(
-            random, List.of(Checksums.KEPT, Checksums.KEPT, Checksums.GARBLED, Checksums.ZEROED));
+    boolean othersSurviveAKill =
+        site.holders().stream().allMatch(its -> its.showsMountId || its.equals(damaged));
+    Checksums drawn = FaultMix.pick(random, List.of(Checksums.values()));
+    this.checksums = othersSurviveAKill ? drawn : Checksums.KEPT;
   }
 
   boolean keepsChecksums() {
