@@ -10,6 +10,7 @@ import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.Authenticator;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -291,6 +292,9 @@ public final class AdminClient {
     read(first.getErrorStream());
     InetSocketAddress address = new InetSocketAddress(server.getHost(), server.getPort());
     HttpURLConnection second = open(path, LocalToken.read(file, address).orElse(null));
+    // Java reuses a connection only with the same authenticator. An open one may lead to a program
+    // that had the port before the server started and wrote this token.
+    second.setAuthenticator(new Authenticator() {});
     transmit(second, method, body, isOnce);
     return second;
   }

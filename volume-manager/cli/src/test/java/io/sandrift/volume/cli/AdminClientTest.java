@@ -6,16 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.sandrift.volume.files.LocalToken;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,6 +118,28 @@ class AdminClientTest {
       assertThatThrownBy(() -> client.get("/v1/things")).hasMessageContaining("use https://");
       assertThat(firstByte.get()).as("the type of a TLS handshake").isEqualTo(0x16);
     }
+  }
+
+  /** An open connection may lead to a program that had the port before the server started. */
+  @Test
+  void theLocalTokenIsSentOnANewConnection(@TempDir Path data) throws Exception {
+    LocalToken local = LocalToken.in(data);
+    local.write("token", server.getAddress());
+    List<InetSocketAddress> callers = new CopyOnWriteArrayList<>();
+    server.createContext(
+        "/v1/guarded",
+        exchange -> {
+          callers.add(exchange.getRemoteAddress());
+          boolean hasToken = exchange.getRequestHeaders().containsKey("Authorization");
+          exchange.getResponseHeaders().set(LocalToken.HEADER, local.header());
+          exchange.sendResponseHeaders(hasToken ? 200 : 401, 2);
+          exchange.getResponseBody().write("{}".getBytes(UTF_8));
+          exchange.close();
+        });
+
+    client("%s").get("/v1/guarded");
+
+    assertThat(callers).hasSize(2).doesNotHaveDuplicates();
   }
 
   @Test
