@@ -70,9 +70,12 @@ public final class CopyRaiser implements AutoCloseable {
 
   void runOnce() {
     int servers = admission.usableServers();
-    for (Volume volume : oldestOfEachLineage()) {
+    List<Volume> oldest = oldestOfEachLineage();
+    boolean givesDefaults =
+        servers < 2 && oldest.stream().anyMatch(this::isUndecided) && admission.isSingleServer();
+    for (Volume volume : oldest) {
       try {
-        nextStep(volume, servers)
+        nextStep(volume, servers, givesDefaults)
             .flatMap(changes -> catalog.changeIfUnchanged(volume, changes))
             .map(Volume::live)
             .filter(now -> !now.equals(volume.live()))
@@ -89,10 +92,10 @@ public final class CopyRaiser implements AutoCloseable {
     }
   }
 
-  private Optional<ObjectNode> nextStep(Volume volume, int servers) {
+  private Optional<ObjectNode> nextStep(Volume volume, int servers, boolean givesDefaults) {
     RequestedCopies requested = volume.spec().requested();
     LiveProperties live = volume.live();
-    if (servers < 2 && isUndecided(volume) && admission.isSingleServer()) {
+    if (givesDefaults && isUndecided(volume)) {
       return Optional.of(
           requested
               .withReplicas(admission.requestedByDefault())

@@ -30,10 +30,10 @@ class DefaultCopiesTest {
   private final FakeVolumes catalog = new FakeVolumes();
   private int running = 1;
   private int down;
+  private int memberLookups;
 
   private final ReplicaAdmission admission =
-      new ReplicaAdmission(
-          new Cluster(), () -> Set.copyOf(servers(running + down)), any -> false, List::of, "auto");
+      new ReplicaAdmission(new Cluster(), this::members, any -> false, List::of, "auto");
   private final CopyRaiser raiser =
       new CopyRaiser(catalog, catalog::list, admission, volume -> volume.live().replicas());
 
@@ -134,6 +134,22 @@ class DefaultCopiesTest {
     catalog.change(DB, request().put("replicas", 1));
 
     assertThat(raiser.finding()).isEmpty();
+  }
+
+  @Test
+  void aRoundAsksZooKeeperForTheServersOnce() {
+    catalog.create(OF_EARLIER_RELEASE);
+    catalog.create(VolumeSpec.of(new VolumeName("logs"), 1 << 20));
+    down = 1;
+
+    raiser.runOnce();
+
+    assertThat(memberLookups).isEqualTo(1);
+  }
+
+  private Set<ServerId> members() {
+    memberLookups++;
+    return Set.copyOf(servers(running + down));
   }
 
   private void create(ObjectNode request) {
