@@ -78,6 +78,9 @@ public final class AdminClient {
   private final @Nullable String authorityFile;
   private final Duration responseTimeout;
 
+  /** Appended to the message if the server asks for a token. */
+  private final String tokenAdvice;
+
   /** Whether the server has answered once, which shows that the scheme is right. */
   private volatile boolean hasAnswered;
 
@@ -86,7 +89,9 @@ public final class AdminClient {
       @Nullable String token,
       @Nullable SSLSocketFactory tls,
       @Nullable String authorityFile,
-      Duration responseTimeout) {
+      Duration responseTimeout,
+      String tokenAdvice) {
+    this.tokenAdvice = tokenAdvice;
     this.authorityFile = authorityFile;
     this.responseTimeout = responseTimeout;
     this.server = server;
@@ -121,7 +126,8 @@ public final class AdminClient {
             token,
             isTls && authorityFile != null ? AdminTls.trusting(authorityFile) : null,
             isTls ? authorityFile : null,
-            RESPONSE_TIMEOUT);
+            RESPONSE_TIMEOUT,
+            "");
       }
     } catch (IllegalArgumentException e) {
       // Reported below, like any other address that can't be used.
@@ -149,17 +155,22 @@ public final class AdminClient {
 
   /** A client for an address that a token has named, with its own trust. */
   public static AdminClient trusting(String address, String token, SSLSocketFactory tls) {
-    return new AdminClient(at(address, token, null).server, token, tls, null, RESPONSE_TIMEOUT);
+    return new AdminClient(at(address, token, null).server, token, tls, null, RESPONSE_TIMEOUT, "");
   }
 
   /** Returns a client with this response timeout. */
   public AdminClient withTimeout(Duration limit) {
-    return new AdminClient(server, token, tls, authorityFile, limit);
+    return new AdminClient(server, token, tls, authorityFile, limit, tokenAdvice);
   }
 
   /** Returns a client that sends this token. */
   public AdminClient withToken(String other) {
-    return new AdminClient(server, other, tls, authorityFile, responseTimeout);
+    return new AdminClient(server, other, tls, authorityFile, responseTimeout, "");
+  }
+
+  /** Returns a client that adds this sentence if the server asks for a token. */
+  AdminClient withTokenAdvice(String advice) {
+    return new AdminClient(server, token, tls, authorityFile, responseTimeout, ". " + advice);
   }
 
   URI address() {
@@ -430,6 +441,9 @@ public final class AdminClient {
     String detail = problem.path("detail").asText("");
     if (detail.isEmpty()) {
       detail = server + " answered HTTP " + status + "; is it a Sandrift server's admin address?";
+    }
+    if (status == 401) {
+      detail += tokenAdvice;
     }
     String type = problem.path("type").asText().replaceFirst(".*:", "");
     int code =

@@ -100,7 +100,10 @@ public final class AdminOption {
 
   private AdminClient client(@Nullable String named) {
     AdminClient server = server(named);
-    return token(server).map(server::withToken).or(() -> asRoot(named)).orElse(server);
+    return token(server)
+        .map(server::withToken)
+        .or(() -> asRoot(named))
+        .orElseGet(() -> SavedTokens.ofUser().withheldFrom(server));
   }
 
   private Optional<String> namedAuthority() {

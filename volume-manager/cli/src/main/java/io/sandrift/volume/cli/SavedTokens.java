@@ -32,6 +32,20 @@ record SavedTokens(Path directory) {
     return login.isFor(server) ? Optional.of(login.token()) : usersToken(server);
   }
 
+  /** A client for a server that gets none of these tokens, which says why if one is needed. */
+  AdminClient withheldFrom(AdminClient server) {
+    Path file = directory.resolve("token");
+    if (!Files.isReadable(file)) {
+      return server;
+    }
+    return server.withTokenAdvice(
+        new LoginFile(file).isOfLogin()
+            ? "The sign-in in %s is from an earlier release; run 'sandrift login' again"
+                .formatted(file)
+            : "The token in %s wasn't sent, because it was first used with another address or authority; if it is this cluster's, as after 'cluster rotate-keys', delete %s"
+                .formatted(file, directory.resolve("token-cluster")));
+  }
+
   /** The file with the sign-in at this server's cluster, or else the file for a new one. */
   LoginFile loginAt(AdminClient server) {
     Path logins = directory.resolve("logins");

@@ -108,6 +108,15 @@ class SavedTokensTest {
   }
 
   @Test
+  void aRefusalSaysWhyTheUsersTokenWasNotSent() throws IOException {
+    saveUsersToken("of-west");
+
+    assertThatThrownBy(() -> tokens.withheldFrom(east).get("/v1/servers"))
+        .hasMessageContaining("wasn't sent")
+        .hasMessageEndingWith("delete " + directory.resolve("token-cluster"));
+  }
+
+  @Test
   void aRefusalDoesNotTieAUsersTokenToACluster() throws IOException {
     saveUsersToken("of-west");
 
