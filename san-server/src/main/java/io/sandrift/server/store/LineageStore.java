@@ -658,16 +658,6 @@ public final class LineageStore implements Stage, ExtentUsage {
         status -> written(unit, offset, good.bytes().capacity(), status, completion));
   }
 
-  /** The same with the sectors of another copy that is in sync. */
-  public void repair(
-      Supplier<@Nullable View> view,
-      long unit,
-      int offset,
-      ReadableSectors good,
-      IoCompletion completion) {
-    repair(view, unit, offset, good, true, completion);
-  }
-
   /** What is known to be damaged in a unit, as far as these views show it. Blocks. */
   List<DamagedRange> damage(long unit, Map<Long, View> views) {
     List<DamagedRange> ranges = new ArrayList<>();
