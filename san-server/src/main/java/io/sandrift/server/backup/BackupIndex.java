@@ -105,7 +105,8 @@ public final class BackupIndex {
   }
 
   /**
-   * Whether the target has the backups of all volumes that were backed up together with this one.
+   * Whether the target has the backups of all volumes that were backed up together with this one,
+   * and still belong with it.
    */
   boolean isComplete(BackupRoot backup) {
     return backup.group().stream()
@@ -114,7 +115,23 @@ public final class BackupIndex {
                 other.equals(backup.name())
                     || Collections.binarySearch(
                             namesOf(other.volume()), other, Comparator.comparing(BackupName::id))
-                        >= 0);
+                        >= 0
+                    || hasContinuedWithout(other.volume(), backup));
+  }
+
+  /**
+   * Whether a schedule has since backed up a volume without this backup's, such as a guest's
+   * remaining disk. That volume's older backups then expire, while the other's all stay.
+   */
+  private boolean hasContinuedWithout(String volume, BackupRoot backup) {
+    return backup.scheduled()
+        && latest(namesOf(volume))
+            .filter(last -> last.scheduled() && last.name().id().compareTo(backup.name().id()) > 0)
+            .filter(
+                last ->
+                    last.group().stream()
+                        .noneMatch(part -> part.volume().equals(backup.name().volume())))
+            .isPresent();
   }
 
   /** Of one volume's backups, those whose groups are complete; all if none is. */

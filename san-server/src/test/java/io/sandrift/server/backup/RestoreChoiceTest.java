@@ -34,6 +34,7 @@ class RestoreChoiceTest {
   private boolean isEarlierVersion;
   private boolean acceptsLoss;
   private boolean isScheduled;
+  private boolean isClockRight;
   private String beforeLoss = "";
 
   @BeforeEach
@@ -48,7 +49,7 @@ class RestoreChoiceTest {
 
   private BackupJob job(String... volumes) {
     return new BackupJob(
-        "%d1221-090000-%08x".formatted(2099 - jobs, ++jobs),
+        "%d1221-090000-%08x".formatted(isClockRight ? 2000 + jobs : 2099 - jobs, ++jobs),
         new BackupJob.Order(BackupJob.Kind.CREATE, "nas", "me", Instant.EPOCH, 0, false),
         Stream.of(volumes).map(id -> BackupJob.Part.of(id, "", null)).toList(),
         new BackupJob.Progress(0, 0, 0, "", 0),
@@ -231,6 +232,29 @@ class RestoreChoiceTest {
     write(job(A), A, "db", "");
 
     assertThat(plan()).extracting(RestorePlan.Step::state).containsExactly(MISSING, MISSING);
+  }
+
+  @Test
+  void aRemovedDiskComesBackWithItsLastBackupAfterItsPartnersHaveExpired() {
+    isScheduled = true;
+    isClockRight = true;
+    backUpBoth();
+    BackupRoot last = write(job(A, B), B, "log", "");
+    write(job(A), A, "db", "");
+
+    assertThat(index().last(B)).isEqualTo(last.name());
+    assertThat(step(B).state()).isEqualTo(MISSING);
+  }
+
+  @Test
+  void aScheduledGroupWhosePartnerHasFailedOnceIsIncomplete() {
+    isScheduled = true;
+    isClockRight = true;
+    backUpBoth();
+    BackupRoot half = write(job(A, B), B, "log", "");
+    backUpBoth();
+
+    assertThat(index().isComplete(half)).isFalse();
   }
 
   @Test
