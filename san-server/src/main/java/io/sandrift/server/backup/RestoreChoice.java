@@ -60,13 +60,13 @@ record RestoreChoice(
         List<BackupRoot> chosen =
             group.stream().map(part -> taken.getOrDefault(part.name().volume(), part)).toList();
         Optional<String> apart = apart(group, chosen);
-        // Where schedules have backed the volumes up separately since, they are no group any more.
-        boolean isSplitByHand =
-            chosen.stream().anyMatch(part -> !group.contains(part) && !part.scheduled());
+        // If a schedule's group is split by schedules, a user has removed or relabelled a volume.
+        boolean isDissolved =
+            Stream.concat(group.stream(), chosen.stream()).allMatch(BackupRoot::scheduled);
         String obstacle =
             obstacle(index, root)
                 .or(() -> acceptsLoss ? Optional.empty() : loss(root, byId))
-                .or(() -> apart.filter(any -> isSplitByHand))
+                .or(() -> apart.filter(any -> !isDissolved))
                 .orElse("");
         choices.add(
             new RestoreChoice(

@@ -226,6 +226,17 @@ class RestoreChoiceTest {
   }
 
   @Test
+  void aGroupThatWasMadeByHandIsUnclearAfterSeparateSchedules() {
+    String common = backUpBoth();
+    isScheduled = true;
+    write(job(A), A, "db", "");
+    write(job(B), B, "log", "");
+
+    assertThat(plan()).extracting(RestorePlan.Step::state).containsExactly(UNCLEAR, UNCLEAR);
+    assertThat(step(A).detail()).contains("--backup " + common);
+  }
+
+  @Test
   void aVolumeThatHasLeftItsGroupDoesNotHoldBackTheOthers() {
     isScheduled = true;
     backUpBoth();
