@@ -3,6 +3,7 @@ package io.sandrift.deploy.images.command;
 import io.sandrift.deploy.images.format.Compression;
 import io.sandrift.deploy.images.format.FileEndings;
 import io.sandrift.deploy.images.format.FirstBytes;
+import io.sandrift.deploy.images.format.Qcow2File;
 import io.sandrift.deploy.images.format.VirtualDisk;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class ImportSource implements AutoCloseable {
       return;
     }
     requireCertainCompression();
-    if (disk.isPresent() && !endings.disk().equals(disk)) {
+    if (disk.isPresent() && !endings.disk().equals(disk) && !isCertainly(disk.get())) {
       throw unconfirmed(disk.get());
     }
     if (compression == null && endings.compression().isPresent()) {
@@ -88,6 +89,11 @@ final class ImportSource implements AutoCloseable {
     return format == null
         ? endings.disk().equals(Optional.of(disk))
         : format == ImportFormat.detect;
+  }
+
+  private boolean isCertainly(VirtualDisk disk) throws IOException {
+    return isPlainFile()
+        && (!mayBeRaw() || (disk == VirtualDisk.QCOW2 && Qcow2File.isCertain(place.file())));
   }
 
   private boolean mayBeRaw() throws IOException {

@@ -74,6 +74,23 @@ class ImageFormatsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"qcow2", "qcow2 -c", "qcow2 -c -o compat=0.10"})
+  void aCloudImageIsKnownWithoutItsName(String format) throws Exception {
+    Arrays.fill(guest, SIZE / 2, SIZE, (byte) 1);
+    Files.write(files.resolve("guest.raw"), guest);
+    run("qemu-img convert -f raw -O " + format + " guest.raw cloud.img");
+    assertThat(Qcow2File.isCertain(files.resolve("cloud.img"))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"+512", "8M", "8000K"})
+  void aDiskThatHoldsAQcow2ImageIsNotTakenForOne(String size) throws Exception {
+    run("qemu-img convert -f raw -O qcow2 guest.raw disk.img");
+    run("truncate -s " + size + " disk.img");
+    assertThat(Qcow2File.isCertain(files.resolve("disk.img"))).isFalse();
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
