@@ -276,6 +276,21 @@ class OffsiteBackupIT {
         .allSatisfy(said -> assertThat(said).contains("equals backup " + last));
   }
 
+  @Test
+  @Tag("long")
+  @Timeout(120)
+  void aStandbyThatCannotMatchItsPromotedPartnerNeedsForce() throws Exception {
+    site.run("volume create log --size 1MiB --partitions 1");
+    backUp("db log");
+    site.run("backup follow nas db --as db2");
+    site.run("backup follow nas log --as log2");
+    String alone = backUp("db");
+    site.run("backup promote db2");
+
+    assertThat(site.run(4, "backup promote log2")).contains(alone, "--force");
+    site.run("backup promote log2 --force");
+  }
+
   /** A directory in an object's place can't be read, and a job keeps trying. Roots come last. */
   private void copyNewObjects(Path to, boolean areDataReadable) throws IOException {
     try (Stream<Path> all = Files.walk(nas)) {

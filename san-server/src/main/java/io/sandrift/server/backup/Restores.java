@@ -463,8 +463,12 @@ public final class Restores {
     }
   }
 
-  /** Opens a standby volume to hosts with its group's last complete backup. */
-  public Promoted promote(Volume volume) {
+  /**
+   * Opens a standby volume to hosts with its group's last complete backup.
+   *
+   * @param isForced whether to open it even if the rest of its group can't have the same backup
+   */
+  public Promoted promote(Volume volume, boolean isForced) {
     String id = volume.id().toString();
     Standby found = standby(volume);
     Standby.Applied complete = found.applied();
@@ -479,6 +483,14 @@ public final class Restores {
               .formatted(volume.name(), new SnapshotName(volume.name(), complete.snapshot())));
     }
     volume.requireUnprotected("promoted");
+    // A promotion that has begun must be able to end.
+    Optional<String> obstacle =
+        isForced || found.promoting() ? Optional.empty() : group(found).obstacle();
+    if (obstacle.isPresent()) {
+      throw BackupException.conflict(
+          "standby volume '%s' wouldn't fit its group: %s; to promote it all the same, say --force"
+              .formatted(volume.name(), obstacle.get()));
+    }
     tables.changeStandby(id, Standby::beingPromoted);
     running(volume)
         .ifPresent(

@@ -77,6 +77,22 @@ record StandbyGroup(Standby own, List<Standby> partners) {
             .toList());
   }
 
+  /**
+   * Why a promotion would open data that don't fit those of its group. A partner that the backup
+   * doesn't include, such as the standby of a disk that was deleted since, is no reason.
+   */
+  Optional<String> obstacle() {
+    return promotionBackup()
+        .flatMap(
+            taken ->
+                new StandbyGroup(
+                        own,
+                        partners.stream()
+                            .filter(its -> taken.group().contains(its.source()))
+                            .toList())
+                    .mismatch(taken));
+  }
+
   /** Says so if the others can't match a promotion with this backup. */
   Optional<String> mismatch(Standby.Applied taken) {
     if (!own.agreed().isEmpty() && !own.agreed().equals(taken.backup())) {

@@ -73,6 +73,29 @@ class StandbyGroupTest {
   }
 
   @Test
+  void aPartnerWithoutTheBackupIsAnObstacle() {
+    assertThat(group(standby("db", 2), standby("log", 1)).obstacle()).isPresent();
+  }
+
+  @Test
+  void aPromotionWithABackupThatItLacksIsAnObstacle() {
+    assertThat(group(standby("db", 2).agreeingOn("1")).obstacle()).isPresent();
+  }
+
+  @Test
+  void aPartnerThatIsOnlyBehindIsNoObstacle() {
+    assertThat(group(standby("db", 1, 2), standby("log", 1)).obstacle()).isEmpty();
+  }
+
+  @Test
+  void aPartnerThatHasLeftTheGroupIsNoObstacle() {
+    Standby.Applied alone =
+        new Standby.Applied("2", Instant.EPOCH, null, "backup-2", 0, 2, List.of());
+
+    assertThat(group(standby("db", 1).withApplied(alone), standby("log", 1)).obstacle()).isEmpty();
+  }
+
+  @Test
   void thoseThatLackTheAgreedBackupStillMatchEachOther() {
     assertThat(group(standby("db", 1, 2).agreeingOn("3"), standby("log", 1)).promotionBackup())
         .contains(backup(1, 0));

@@ -415,7 +415,7 @@ public final class BackupsResource implements AdminResource {
     if (update.isPresent()) {
       accepted(exchange, update.get());
     } else {
-      exchange.answer(views.promoted(backups.restores().promote(volume)));
+      exchange.answer(views.promoted(backups.restores().promote(volume, exchange.flag("force"))));
     }
   }
 

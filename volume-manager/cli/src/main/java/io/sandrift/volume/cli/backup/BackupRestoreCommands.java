@@ -198,12 +198,23 @@ final class BackupRestoreCommands {
     @Option(names = "--now", description = "Use the last backup that has arrived in full.")
     private boolean isNow;
 
+    @Option(
+        names = "--force",
+        description =
+            "Also if the rest of its group can't have the same backup, so that their data may not fit together.")
+    private boolean isForced;
+
     @Mixin private BackupMixin shared = new BackupMixin();
 
     @Override
     public void run() {
       AdminClient server = shared.connect().withTimeout(BackupMixin.READ_TIMEOUT);
-      String path = "/v1/backup-standbys/" + volume + "/promotion?now=" + isNow;
+      String path =
+          "/v1/backup-standbys/"
+              + volume
+              + "/promotion?now="
+              + isNow
+              + (isForced ? "&force=true" : "");
       // The answer is a job while a newer backup must be applied, and the standby volume after
       // that.
       Answer<BackupJobView> answer = server.post(path, BackupMixin.object(), BackupJobView.class);

@@ -1,8 +1,8 @@
 // Begin backups and verifications; promote standby volumes; cancel jobs.
-import { get, send } from "../data/api.js";
+import { get, send, withQuery } from "../data/api.js";
 import { time } from "../ui/format.js";
 import { asChoices } from "../ui/table.js";
-import { acceptLossField, choiceField } from "./fields.js";
+import { acceptLossField, checkField, choiceField } from "./fields.js";
 import { operationProgress } from "./progress.js";
 
 export const targetPath = (target) => `/v1/backup-targets/${encodeURIComponent(target)}`;
@@ -78,11 +78,12 @@ export const promote = {
   role: "admin",
   open: (volume) => ({
     title: `Promote ${volume}`,
-    plan: () => ({
+    fields: [checkField("force", "Force: also if the rest of its group can't have the same backup")],
+    plan: ({ force }) => ({
       warnings: ["The volume opens to hosts, and takes no more backups."],
-      command: ["backup", "promote", volume],
+      command: ["backup", "promote", volume, { force }],
       async run() {
-        const answer = await send("POST", `/v1/backup-standbys/${volume}/promotion`);
+        const answer = await send("POST", withQuery(`/v1/backup-standbys/${volume}/promotion`, { force }));
         if (answer.links) throw new Error("A newer backup is being applied. Repeat when that job has ended.");
         const warnings = [answer.behind, answer.lastError && `There may be a newer backup: ${answer.lastError}`];
         return { text: `${volume} is open to hosts, as of ${time(answer.taken)}.`, warnings: warnings.concat(answer.warnings) };
