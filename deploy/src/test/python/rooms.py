@@ -38,7 +38,7 @@ def build():
 
     def run(command):
         machine, words = command
-        words = words.replace("JOIN_TOKEN", m.token()) if "JOIN_TOKEN" in words else words
+        words = words.replace("join", f"join {m.token()}", 1) if words.startswith("cluster join") else words
         is_new = "--zone" in words
         said = m.must(machine, f"{words} --name {machine}" if is_new else words)
         is_new or m.log(words + "\n" + said)

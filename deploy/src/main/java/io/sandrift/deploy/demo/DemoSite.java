@@ -48,10 +48,10 @@ record DemoSite(
     return new AdminRequests(admin);
   }
 
-  /** Shows a command with its output, and runs it. */
+  /** Shows a command with its output, and runs it. A token is left out, as people paste it. */
   void show(String command) throws IOException {
     narrator.detail(
-        name + "# sandrift " + command.replaceAll("\\S{" + MAX_SHOWN_WORD + ",}", "TOKEN"));
+        name + "# sandrift " + command.replaceAll(" \\S{" + MAX_SHOWN_WORD + ",}", ""));
     narrator.detail(run(command).indent(2).stripTrailing());
   }
 

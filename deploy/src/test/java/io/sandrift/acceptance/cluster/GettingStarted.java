@@ -12,10 +12,7 @@ final class GettingStarted {
 
   private GettingStarted() {}
 
-  /**
-   * The commands of a section and its subsections, without their prompts. No terminal asks for a
-   * token here, so it becomes an argument.
-   */
+  /** The commands of a section and its subsections, without their prompts. */
   static List<String> commands(String heading) throws IOException {
     List<String> commands =
         Files.readAllLines(Path.of("..", "docs", "tutorials", "getting-started.md")).stream()
@@ -24,7 +21,6 @@ final class GettingStarted {
             .takeWhile(line -> !line.startsWith("## "))
             .filter(line -> line.matches(" {4}[a-z]*[$#] .*"))
             .map(line -> line.replaceFirst("^ +\\S+ ", ""))
-            .map(line -> line.replace("cluster join", "cluster join JOIN_TOKEN"))
             .toList();
     assertThat(commands).as(heading).isNotEmpty();
     return commands;

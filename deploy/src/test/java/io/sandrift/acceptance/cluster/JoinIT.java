@@ -94,7 +94,7 @@ class JoinIT {
               .replace("192.0.2.11", a.address)
               .replace("192.0.2.100", c.address)
               .replaceAll(" --disks[ =]\\S+| --encrypt", "")
-              .replace("JOIN_TOKEN", token);
+              .replace("cluster join", "cluster join " + token);
       if (command.startsWith("cluster init")) {
         a.run(0, command + " --name a --config " + a.config);
       } else if (command.startsWith("cluster token")) {

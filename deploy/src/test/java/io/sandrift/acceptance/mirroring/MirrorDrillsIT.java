@@ -230,7 +230,7 @@ class MirrorDrillsIT {
     String output =
         run(
             step.site().equals("east") ? east : west,
-            step.command().replace("TOKEN", token).replace("POINT", point));
+            step.command().replaceFirst("^mirror pair \\S+", "$0 " + token).replace("POINT", point));
     if (step.command().startsWith("mirror token")) {
       token = output.lines().findFirst().orElseThrow();
     }

@@ -36,7 +36,7 @@ class TwoSitesDemoIT {
 
     assertThat(Tool.run(DEADLINE, command.toArray(String[]::new)).expectSuccess().output())
         .containsSubsequence(
-            "west# sandrift mirror pair east TOKEN --as west",
+            "west# sandrift mirror pair east --as west",
             "East is killed (kill -9)",
             "db and log fit together",
             "East has fetched only the changes",

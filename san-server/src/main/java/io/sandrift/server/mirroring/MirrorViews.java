@@ -184,7 +184,7 @@ public final class MirrorViews {
         .map(Pair::failure)
         .orElseGet(
             () ->
-                "site '%1$s' isn't paired; to pair again, at %1$s, run 'sandrift mirror token --replace NAME', and at this site, run 'sandrift mirror pair %1$s TOKEN --as NAME --replace', with this site's name"
+                "site '%1$s' isn't paired; to pair again, at %1$s, run 'sandrift mirror token --replace NAME', and at this site, run 'sandrift mirror pair %1$s --as NAME --replace', with this site's name"
                     .formatted(mirror.pair()));
   }
 

@@ -35,7 +35,7 @@ public record AddressUsers(
       return Optional.empty();
     }
     String renewal =
-        "run 'sandrift mirror token --replace %1$s' here, and 'sandrift mirror pair %2$s TOKEN --as %1$s --replace' there"
+        "run 'sandrift mirror token --replace %1$s' here, and 'sandrift mirror pair %2$s --as %1$s --replace' there"
             .formatted(pair.name(), pair.localName());
     if (pair.knownAs().isEmpty()) {
       return Optional.of(

@@ -42,7 +42,7 @@ class AddressUsersTest {
         .asString()
         .contains(
             "'sandrift mirror token --replace west' here",
-            "'sandrift mirror pair east TOKEN --as west --replace' there");
+            "'sandrift mirror pair east --as west --replace' there");
   }
 
   @Test
