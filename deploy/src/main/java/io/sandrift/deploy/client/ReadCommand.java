@@ -3,6 +3,8 @@ package io.sandrift.deploy.client;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.deploy.images.Cleanup;
+import io.sandrift.deploy.images.PartialFile;
 import io.sandrift.deploy.images.Progress;
 import io.sandrift.deploy.images.TransferWindow;
 import io.sandrift.volume.catalog.ByteSize;
@@ -10,13 +12,17 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.files.FileFailure;
+import io.sandrift.volume.files.TextFile;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,7 +73,8 @@ final class ReadCommand implements Runnable {
       names = "--output",
       paramLabel = "FILE",
       defaultValue = "-",
-      description = "Where to write it; - is standard output (the default).")
+      description =
+          "Where to write it; - is standard output (the default). A file appears when it is complete, and only you can read it.")
   private String output = "-";
 
   @Mixin private InitiatorMixin how = new InitiatorMixin();
@@ -91,18 +98,33 @@ final class ReadCommand implements Runnable {
                 + begin
                 + " are beyond that");
       }
-      try (OutputStream out = open()) {
-        copy(device, begin, bytes, out);
+      Path file = Path.of(output);
+      boolean isStandard = TextFile.isStandard(file);
+      if (isStandard || (Files.exists(file) && !Files.isRegularFile(file))) {
+        try (OutputStream out =
+            isStandard ? new FileOutputStream(FileDescriptor.out) : Files.newOutputStream(file)) {
+          copy(device, begin, bytes, out);
+        }
+      } else {
+        copyToFile(device, begin, bytes, new PartialFile(file, true));
       }
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILURE, FileFailure.describe(e), e);
     }
   }
 
-  private OutputStream open() throws IOException {
-    return output.equals("-")
-        ? new FileOutputStream(FileDescriptor.out)
-        : Files.newOutputStream(Path.of(output));
+  private void copyToFile(BlockDevice device, long begin, long bytes, PartialFile file)
+      throws IOException {
+    try (Cleanup cleanup = new Cleanup(spec.commandLine().getErr())) {
+      // Ctrl-C skips the cleanup.
+      file.path().toFile().deleteOnExit();
+      file.createTemporarily(cleanup);
+      try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
+        copy(device, begin, bytes, Channels.newOutputStream(channel));
+        channel.force(true);
+      }
+      file.complete(() -> {});
+    }
   }
 
   private void copy(BlockDevice device, long begin, long bytes, OutputStream out)

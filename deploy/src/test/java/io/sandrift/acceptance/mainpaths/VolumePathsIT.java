@@ -16,6 +16,7 @@ import io.sandrift.load.Seeds;
 import io.sandrift.load.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,20 @@ class VolumePathsIT {
         .expectSuccess();
 
     assertThat(out).hasBinaryContent(content);
+  }
+
+  @Test
+  void theClientCommandReplacesAFileInOneStepByAPrivateOne() throws Exception {
+    String url = CLUSTER.running().server(2).url(CLUSTER.newVolume());
+    Path out = Files.writeString(files.resolve("out"), "earlier");
+    Path earlier = Files.createLink(files.resolve("earlier"), out);
+
+    Sandrift.call("client", "read", url, "--length", "4096", "--output", out.toString())
+        .expectSuccess();
+
+    assertThat(earlier).hasContent("earlier");
+    assertThat(Files.getPosixFilePermissions(out))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.deploy.client.InitiatorMixin;
+import io.sandrift.deploy.images.Cleanup;
 import io.sandrift.deploy.images.Copy;
 import io.sandrift.deploy.images.DamagedRanges;
 import io.sandrift.deploy.images.Range;

@@ -7,6 +7,7 @@ import io.sandrift.deploy.images.Checkpoint;
 import io.sandrift.deploy.images.CopyEndpoint;
 import io.sandrift.deploy.images.ImageFile;
 import io.sandrift.deploy.images.IscsiEndpoint;
+import io.sandrift.deploy.images.PartialFile;
 import io.sandrift.deploy.images.StreamSink;
 import io.sandrift.deploy.images.command.ImageCopy.Comparison;
 import io.sandrift.deploy.images.export.SnapshotIdentity;
@@ -63,7 +64,7 @@ final class ImageExport {
       requireUnused(place.file().toRealPath());
       toBlockDevice(open(name));
     } else {
-      toFile(new PartialFile(place, overwrite), open(name));
+      toFile(new PartialFile(place.file(), overwrite), open(name));
     }
   }
 
@@ -156,7 +157,7 @@ final class ImageExport {
     try (ImageFile image = new ImageFile(file.path(), from.disk().sizeBytes())) {
       copy(from, image, checkpoint, Comparison.ON_REQUEST);
     }
-    file.complete(job);
+    file.complete(() -> job.onFailureSay("the export is written"));
   }
 
   private Checkpoint resumeOrCreate(PartialFile file, String source, long sizeBytes)

@@ -2,6 +2,7 @@ package io.sandrift.deploy.images.command;
 
 import io.sandrift.deploy.images.EndpointSource;
 import io.sandrift.deploy.images.IscsiEndpoint;
+import io.sandrift.deploy.images.PartialFile;
 import io.sandrift.deploy.images.Ranges;
 import io.sandrift.deploy.images.export.ExportHeader;
 import io.sandrift.deploy.images.export.ExportReader;
@@ -61,7 +62,7 @@ final class SnapshotExport {
   }
 
   private void toFile(Snapshot snapshot, @Nullable Snapshot base) throws IOException {
-    PartialFile file = new PartialFile(place, overwrite);
+    PartialFile file = new PartialFile(place.file(), overwrite);
     job.onFailureSay("no export was written");
     file.createTemporarily(job.cleanup());
     IscsiEndpoint disk = new IscsiEndpoint(job.openSnapshot(snapshot), true);
@@ -75,7 +76,7 @@ final class SnapshotExport {
         job.copy().verify(written, disk, written.header().coveredBytes());
       }
     }
-    file.complete(job);
+    file.complete(() -> job.onFailureSay("the export is written"));
   }
 
   private void write(

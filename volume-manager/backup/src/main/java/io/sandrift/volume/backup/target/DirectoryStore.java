@@ -9,6 +9,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +62,7 @@ final class DirectoryStore implements ObjectStore {
     try {
       makeDirectory(parent(file));
       try {
+        Files.createFile(partial, permissions("rw-------"));
         DurableFiles.replace(file, partial, content);
       } catch (IOException e) {
         Files.deleteIfExists(partial);
@@ -70,12 +73,16 @@ final class DirectoryStore implements ObjectStore {
     }
   }
 
+  private static FileAttribute<?> permissions(String mode) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
+  }
+
   private void makeDirectory(Path directory) throws IOException {
     if (directory.equals(root)) {
       requireRoot();
     } else if (!Files.isDirectory(directory)) {
       makeDirectory(parent(directory));
-      Files.createDirectories(directory);
+      Files.createDirectories(directory, permissions("rwx------"));
       DurableFiles.syncName(directory);
     }
   }

@@ -2,7 +2,10 @@ package io.sandrift.volume.backup.target;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -11,6 +14,16 @@ import org.junit.jupiter.api.io.TempDir;
 class DirectoryStoreTest {
 
   @TempDir private Path root;
+
+  @Test
+  void onlyTheServersUserCanReadWhatItStores() throws IOException {
+    new DirectoryStore(root).put("top/piece", new byte[1]);
+
+    assertThat(Files.getPosixFilePermissions(root.resolve("top")))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    assertThat(Files.getPosixFilePermissions(root.resolve("top/piece")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
 
   @Test
   void aListingHasEachNameOnceInPartsOfSeveralDirectories() {

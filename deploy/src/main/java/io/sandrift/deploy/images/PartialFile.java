@@ -1,4 +1,4 @@
-package io.sandrift.deploy.images.command;
+package io.sandrift.deploy.images;
 
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -17,55 +17,54 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The file that an export writes. Only its owner can read it, and it gets its final name only when
- * it is complete, so an interrupted export neither looks finished nor destroys an older one.
+ * The file to which a command exports the data of a disk. Only its owner can read it, and it gets
+ * its final name only when it is complete, so an interrupted export neither looks finished nor
+ * destroys an older one.
  */
-final class PartialFile {
+public final class PartialFile {
 
   private final Path destination;
   private final Path path;
 
   /** Checks the destination, and creates nothing yet. */
-  PartialFile(CopyLocation place, boolean overwrite) throws IOException {
-    destination = destination(place, overwrite);
+  public PartialFile(Path file, boolean overwrite) throws IOException {
+    destination = destination(file.toAbsolutePath(), overwrite);
     path =
         destination.resolveSibling(
             "%s.%08x.partial"
                 .formatted(destination.getFileName(), ThreadLocalRandom.current().nextInt()));
   }
 
-  private static Path destination(CopyLocation place, boolean overwrite) throws IOException {
-    Path file = place.file();
+  private static Path destination(Path file, boolean overwrite) throws IOException {
     if (!Files.exists(file)) {
       return file;
     }
     if (!Files.isRegularFile(file)) {
-      throw new CommandFailure(
-          ExitCode.FAILURE, place.text() + " is a directory or a device; name a file");
+      throw new CommandFailure(ExitCode.FAILURE, file + " is a directory or a device; name a file");
     }
     if (Files.size(file) > 0 && !overwrite) {
       throw new CommandFailure(
-          ExitCode.CONFLICT, place.text() + " has data; add --overwrite to replace them");
+          ExitCode.CONFLICT, file + " has data; add --overwrite to replace them");
     }
     return file.toRealPath();
   }
 
-  Path path() {
+  public Path path() {
     return path;
   }
 
-  void create() throws IOException {
+  public void create() throws IOException {
     Files.createFile(
         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }
 
   /** Creates the file, and deletes it at the end of the run unless it is complete. */
-  void createTemporarily(Cleanup cleanup) throws IOException {
+  public void createTemporarily(Cleanup cleanup) throws IOException {
     cleanup.setUp(this::create, () -> Files.deleteIfExists(path), "delete " + path);
   }
 
   /** Deletes the file at the end of the run, if it is incomplete and no later run can use it. */
-  void deleteAtEnd(Cleanup cleanup, BooleanSupplier isUseless) throws IOException {
+  public void deleteAtEnd(Cleanup cleanup, BooleanSupplier isUseless) throws IOException {
     cleanup.setUp(
         () -> {},
         () -> {
@@ -77,7 +76,7 @@ final class PartialFile {
   }
 
   /** The files that other runs have begun for the same destination. */
-  List<Path> others() throws IOException {
+  public List<Path> others() throws IOException {
     Pattern name =
         Pattern.compile(
             Pattern.quote(String.valueOf(destination.getFileName())) + "\\.[0-9a-f]{8}\\.partial");
@@ -92,19 +91,23 @@ final class PartialFile {
   }
 
   /** Continues another run's file. If that run is still alive, it can no longer finish. */
-  void takeOver(Path other) throws IOException {
+  public void takeOver(Path other) throws IOException {
     Files.move(other, path, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Identifies a run's file in a checkpoint, by its inode, which a takeover doesn't change. */
-  String identityOf(Path partial) throws IOException {
+  public String identityOf(Path partial) throws IOException {
     return destination + " " + Files.getAttribute(partial, "unix:ino");
   }
 
-  /** To be called when all is written and durable. */
-  void complete(CopyJob job) throws IOException {
+  /**
+   * To be called when all is written and durable.
+   *
+   * @param onRenamed runs once the file has its final name, which may still fail to become durable
+   */
+  public void complete(Runnable onRenamed) throws IOException {
     Files.move(path, destination, StandardCopyOption.ATOMIC_MOVE);
-    job.onFailureSay("the export is written");
+    onRenamed.run();
     DurableFiles.syncName(destination);
   }
 }

@@ -1,4 +1,4 @@
-package io.sandrift.deploy.images.command;
+package io.sandrift.deploy.images;
 
 import io.sandrift.volume.cli.CommandFailure;
 import java.io.IOException;
@@ -11,10 +11,10 @@ import java.util.function.Supplier;
  * Undoes a command's setup steps, in reverse order. Safe for all threads: after Ctrl-C a shutdown
  * hook closes it while the command still runs.
  */
-final class Cleanup implements AutoCloseable {
+public final class Cleanup implements AutoCloseable {
 
   /** A setup step, or its reversal. */
-  interface Step {
+  public interface Step {
     void run() throws IOException;
   }
 
@@ -24,7 +24,7 @@ final class Cleanup implements AutoCloseable {
   private final ArrayDeque<Undo> undos = new ArrayDeque<>();
   private boolean isClosed;
 
-  Cleanup(PrintWriter err) {
+  public Cleanup(PrintWriter err) {
     this.err = err;
   }
 
@@ -33,14 +33,14 @@ final class Cleanup implements AutoCloseable {
    *
    * @param advice shown to the user if the step can't be undone
    */
-  synchronized void setUp(Step step, Step undo, String advice) throws IOException {
+  public synchronized void setUp(Step step, Step undo, String advice) throws IOException {
     requireOpen();
     step.run();
     undos.push(new Undo(undo, advice));
   }
 
   /** As {@link #setUp}, for a session. */
-  synchronized <T> T open(Supplier<T> open, Consumer<T> close) throws IOException {
+  public synchronized <T> T open(Supplier<T> open, Consumer<T> close) throws IOException {
     requireOpen();
     T opened = open.get();
     undos.push(new Undo(() -> close.accept(opened), "a session didn't end in order"));
