@@ -3,6 +3,7 @@ package io.sandrift.deploy;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.service.NodeMonitor;
 import io.sandrift.load.service.NodeReport;
+import io.sandrift.server.node.setup.InsecureLinks;
 import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Spec;
       "1:it can't start; the message says why"
     },
     footer = {
-      "  sandrift monitor --zookeeper zk1:2181,zk2:2181,zk3:2181",
+      "  sandrift monitor --zookeeper 127.0.0.1:2181",
       "  sandrift monitor --config /etc/sandrift/sandrift.yaml",
       "  sandrift server --monitor-address 127.0.0.1:8490"
     })
@@ -134,6 +135,7 @@ final class MonitorCommand implements Runnable {
             spec.commandLine(),
             "which ZooKeeper? Give its address with --zookeeper, or a --config");
       }
+      InsecureLinks.refuseToZooKeeper(settings);
       return ZooKeeperAccess.ofSettings(settings);
     } catch (SettingsException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);

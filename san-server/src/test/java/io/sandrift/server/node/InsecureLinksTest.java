@@ -55,6 +55,16 @@ class InsecureLinksTest {
   }
 
   @Test
+  void aProcessWithoutPeersNeedsProtectionOnlyForZooKeeper() {
+    assertThatThrownBy(
+            () ->
+                InsecureLinks.refuseToZooKeeper(
+                    settings("ZOOKEEPER_CONNECT=192.0.2.21:2181 PEER_ADDRESS=192.0.2.11:3261")))
+        .hasMessageContaining("zookeeper.insecure")
+        .hasMessageNotContaining("peer");
+  }
+
+  @Test
   void aServerRefusesBeforeItTouchesItsDirectory() throws Exception {
     NodeSettings settings =
         settings(

@@ -24,6 +24,15 @@ public final class InsecureLinks {
    * @throws SetupException naming all that is missing, so that one correction suffices
    */
   public static void refuse(NodeSettings settings) throws SetupException {
+    refuse(settings, true);
+  }
+
+  /** As {@link #refuse}, for a process that has no link to other servers. */
+  public static void refuseToZooKeeper(NodeSettings settings) throws SetupException {
+    refuse(settings, false);
+  }
+
+  private static void refuse(NodeSettings settings, boolean hasPeers) throws SetupException {
     List<String> problems = new ArrayList<>();
     List<Setting<Boolean>> consents = new ArrayList<>();
     String lacking =
@@ -37,7 +46,8 @@ public final class InsecureLinks {
               .formatted(ensemble, lacking));
       consents.add(ServerSettings.ZOOKEEPER_INSECURE);
     }
-    if (!settings.get(ServerSettings.PEER_INSECURE)
+    if (hasPeers
+        && !settings.get(ServerSettings.PEER_INSECURE)
         && settings.get(ServerSettings.PEER_TLS_CERTIFICATE).isEmpty()) {
       Stream.concat(
               Stream.of(settings.get(ServerSettings.PEER_ADDRESS)),
