@@ -50,8 +50,7 @@ record DemoSite(
 
   /** Shows a command with its output, and runs it. A token is left out, as people paste it. */
   void show(String command) throws IOException {
-    narrator.detail(
-        name + "# sandrift " + command.replaceAll(" \\S{" + MAX_SHOWN_WORD + ",}", ""));
+    narrator.detail(name + "# sandrift " + command.replaceAll(" \\S{" + MAX_SHOWN_WORD + ",}", ""));
     narrator.detail(run(command).indent(2).stripTrailing());
   }
 

@@ -312,9 +312,9 @@ class HostAttachIT {
   @Test
   void aTokenOutlastsARefusal() {
     String token = token("");
-    one.sandrift(0, "attach");
+    one.alone(0, "attach", token(""));
     two.alone(4, "attach", token);
-    one.sandrift(0, "detach");
+    one.alone(0, "detach", volume);
 
     two.alone(0, "attach", token);
   }

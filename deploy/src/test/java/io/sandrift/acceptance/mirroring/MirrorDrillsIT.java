@@ -230,7 +230,9 @@ class MirrorDrillsIT {
     String output =
         run(
             step.site().equals("east") ? east : west,
-            step.command().replaceFirst("^mirror pair \\S+", "$0 " + token).replace("POINT", point));
+            step.command()
+                .replaceFirst("^mirror pair \\S+", "$0 " + token)
+                .replace("POINT", point));
     if (step.command().startsWith("mirror token")) {
       token = output.lines().findFirst().orElseThrow();
     }

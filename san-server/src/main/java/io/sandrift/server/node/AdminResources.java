@@ -50,6 +50,7 @@ import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.sessions.DisconnectResource;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.admin.sessions.PoliciesResource;
+import io.sandrift.server.admin.sessions.RevokedPasses;
 import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionZones;
 import io.sandrift.server.admin.sessions.SessionsResource;
@@ -149,6 +150,7 @@ final class AdminResources {
   private final DataBalancer balancer;
   private final Distribution distribution;
   private final SessionTerminator ending;
+  private final HostTokensResource hostTokens;
   private final Detachments detachments;
   private final MoveOperations moves;
   private final LineageLookup lineageLookup;
@@ -187,7 +189,18 @@ final class AdminResources {
     balancer = balancing.data().balancer();
     distribution = balancing.distribution();
     ending = new SessionTerminator(distribution, volumes.disconnects());
-    detachments = new Detachments(volumes.access().lists(), ending::fence);
+    hostTokens =
+        parts.add(
+            new HostTokensResource(
+                storage.zookeeper(),
+                catalog,
+                volumes.access().lists(),
+                new HostTokenMaker(settings, status),
+                volumes.access().validTokens(),
+                link,
+                clock));
+    detachments =
+        new Detachments(volumes.access().lists(), hostTokens.revokingBefore(ending::fence));
     moves = new MoveOperations(distribution, status, peerRequests, clock);
     lineageLookup =
         new LineageLookup(
@@ -387,24 +400,21 @@ final class AdminResources {
         new BackupsResource(jobs.backups(), catalog, link, consumers, clock),
         new MirrorsResource(jobs.mirroring(), lineageLookup, consumers, link),
         new PairsResource(jobs.mirroring(), new HostTokenMaker(settings, status)::endpoint, link),
-        new LinkResource(jobs.mirroring()));
+        new LinkResource(jobs.mirroring(), volumes.access().validTokens()));
   }
 
   private List<AdminResource> sessions() {
     List<String> groupPortals =
         settings.get(ServerSettings.PORTALS_GROUP).stream().map(Object::toString).toList();
-    HostTokensResource tokens =
-        parts.add(
-            new HostTokensResource(
-                storage.zookeeper(),
-                catalog,
-                volumes.access().lists(),
-                new HostTokenMaker(settings, status),
-                link,
-                clock));
-    tokens.start();
+    hostTokens.start();
+    volumes
+        .access()
+        .validTokens()
+        .onChange(
+            new RevokedPasses(storage.self(), distribution, volumes.access().lists())
+                ::closeSessions);
     return List.of(
-        tokens,
+        hostTokens,
         new AttachmentsResource(
             exchange -> {
               link.require();
@@ -420,7 +430,7 @@ final class AdminResources {
                 groupPortals,
                 status,
                 cluster.portals().networks()::areOutOfReach),
-            tokens,
+            hostTokens,
             clock),
         new SessionsResource(
             distribution, moves, catalog, status, new SessionZones(cluster.zones(), catalogCache)),

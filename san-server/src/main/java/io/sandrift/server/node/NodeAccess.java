@@ -4,6 +4,7 @@ import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.admin.cluster.ZooKeeperUsers;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.User;
+import io.sandrift.server.admin.http.ValidTokens;
 import io.sandrift.server.admin.sso.SingleSignOn;
 import io.sandrift.server.hosting.ImportGuard;
 import io.sandrift.server.hosting.VolumeGuard;
@@ -39,6 +40,7 @@ record NodeAccess(
     ImportMarks imports,
     ZooKeeperUsers users,
     SingleSignOn sso,
+    ValidTokens validTokens,
     VolumeTargets targets,
     Qos qos) {
 
@@ -61,9 +63,17 @@ record NodeAccess(
     AbandonedLogins abandoned =
         new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost, clock::earliest);
     byte[] secret = ClusterSecret.find(settings, storage.zookeeper());
+    ZooKeeperUsers users = parts.add(new ZooKeeperUsers(storage.zookeeper()));
+    SingleSignOn sso =
+        parts.add(new SingleSignOn(storage.self(), storage.zookeeper(), secret, clock));
+    ValidTokens validTokens = new ValidTokens(users, sso.tokens(), clock);
     AccessLists access =
         parts.add(
-            new AccessLists(storage.zookeeper(), secret, settings.get(ServerSettings.ACCESS_OPEN)));
+            new AccessLists(
+                storage.zookeeper(),
+                secret,
+                settings.get(ServerSettings.ACCESS_OPEN),
+                validTokens::hashes));
     ExtendedCopyLogins copies =
         new ExtendedCopyLogins(storage.zookeeper(), cluster.peers().calls());
     VolumeTargets targets =
@@ -95,8 +105,9 @@ record NodeAccess(
         abandoned,
         access,
         parts.add(new ImportMarks(storage.zookeeper())),
-        parts.add(new ZooKeeperUsers(storage.zookeeper())),
-        parts.add(new SingleSignOn(storage.self(), storage.zookeeper(), secret, clock)),
+        users,
+        sso,
+        validTokens,
         targets,
         qos);
   }

@@ -99,6 +99,17 @@ public final class Exchange {
     return caller;
   }
 
+  /**
+   * The hash of the caller's token, with which the credentials that it asks for are to end.
+   *
+   * @return null if the caller has no token, or that of the server's settings
+   * @see ValidTokens
+   */
+  public @Nullable String issuer() {
+    String token = token();
+    return token.isEmpty() || authenticator.isFirstToken(token) ? null : Tokens.hash(token);
+  }
+
   /** The token that the request has; empty if there is none. */
   public String token() {
     return RequestAuthenticator.token(context).orElse("");

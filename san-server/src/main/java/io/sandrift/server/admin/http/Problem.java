@@ -144,6 +144,6 @@ public final class Problem extends RuntimeException {
     return new Problem(
         401,
         "invalid-host-token",
-        "the token has been used, has expired, or is not for this; an administrator makes a new one with 'sandrift attachment token VOLUME'");
+        "the token has been used, has expired, was revoked, or is not for this; an administrator makes a new one with 'sandrift attachment token VOLUME'");
   }
 }

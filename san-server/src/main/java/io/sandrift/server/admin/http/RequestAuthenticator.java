@@ -254,8 +254,13 @@ public final class RequestAuthenticator {
         });
   }
 
+  /** Whether it is the token from this server's settings, which other servers may not know. */
+  boolean isFirstToken(String token) {
+    return firstTokenHash != null && Tokens.same(firstTokenHash, Tokens.hash(token));
+  }
+
   private Optional<Known> known(String token, String address) {
-    if (firstTokenHash != null && Tokens.same(firstTokenHash, Tokens.hash(token))) {
+    if (isFirstToken(token)) {
       return Optional.of(new Known(new Caller("token-file", Role.ADMIN, address), null));
     }
     return users

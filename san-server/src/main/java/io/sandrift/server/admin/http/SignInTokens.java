@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.http;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,6 +24,11 @@ public interface SignInTokens {
         }
 
         @Override
+        public List<String> validHashes() {
+          return List.of();
+        }
+
+        @Override
         public void onChange(Runnable listener) {}
       };
 
@@ -33,6 +39,9 @@ public interface SignInTokens {
 
   /** Empty if the token is unknown, or its sign-in was ended. It may have expired. */
   Optional<Holder> ofToken(String token);
+
+  /** The hashes of the tokens that work now. */
+  List<String> validHashes();
 
   /** Calls {@code listener} whenever a sign-in may have ended. */
   void onChange(Runnable listener);

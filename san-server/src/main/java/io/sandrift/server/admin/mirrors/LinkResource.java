@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.RouteRule;
+import io.sandrift.server.admin.http.ValidTokens;
 import io.sandrift.server.mirroring.LinkServer;
 import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.mirroring.link.LinkCall;
@@ -28,8 +29,10 @@ public final class LinkResource implements AdminResource {
 
   private final Pairs pairs;
   private final LinkServer server;
+  private final ValidTokens issuers;
 
-  public LinkResource(Mirroring mirroring) {
+  public LinkResource(Mirroring mirroring, ValidTokens issuers) {
+    this.issuers = issuers;
     this.pairs = mirroring.pairs();
     this.server = mirroring.link();
   }
@@ -38,7 +41,9 @@ public final class LinkResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     routes.internal(
         LinkCall.PAIR.path(),
-        rule(secret -> pairs.inviter(secret).map(user -> "site invited by " + user)),
+        rule(
+            secret ->
+                pairs.inviter(secret, issuers::hasEnded).map(user -> "site invited by " + user)),
         true,
         exchange ->
             answer(exchange, request -> server.pair(exchange.token(), request, isLocal(exchange))));

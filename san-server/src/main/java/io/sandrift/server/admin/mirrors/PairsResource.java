@@ -59,6 +59,7 @@ public final class PairsResource implements AdminResource {
             .invite(
                 own.at(body.texts("addresses")),
                 exchange.caller().name(),
+                exchange.issuer(),
                 body.text("replaces", ""));
     exchange.secret();
     exchange.answer(token);

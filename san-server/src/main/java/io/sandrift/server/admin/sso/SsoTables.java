@@ -103,6 +103,11 @@ final class SsoTables implements SignInTokens, AutoCloseable {
         .map(found -> new Holder(found.name(), found.subject(), found.role(), found.expires()));
   }
 
+  @Override
+  public List<String> validHashes() {
+    return valid().stream().map(SignIn::tokenHash).toList();
+  }
+
   Optional<SignIn> signInOf(String token) {
     String hash = Tokens.hash(token);
     return signIns

@@ -117,7 +117,8 @@ public final class AccessResource implements AdminResource {
   private void pass(Exchange exchange) {
     Volume volume = volume(exchange);
     String initiator = exchange.body("initiator").text("initiator", "");
-    CopyPass pass = Problem.checked(422, () -> lists.pass(volume.id(), initiator));
+    CopyPass pass =
+        Problem.checked(422, () -> lists.pass(volume.id(), initiator, exchange.issuer()));
     exchange.secret();
     exchange.answer(
         JsonNodeFactory.instance

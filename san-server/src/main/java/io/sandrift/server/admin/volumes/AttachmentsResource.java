@@ -73,7 +73,6 @@ public final class AttachmentsResource implements AdminResource {
   private final AttachedHosts hosts;
 
   private final SessionTerminator ending;
-  private final Detachments detachments;
   private final Portals portals;
   private final Consumer<Volume> requireAttachable;
   private final HostTokensResource tokens;
@@ -98,7 +97,6 @@ public final class AttachmentsResource implements AdminResource {
     this.hosts = hosts;
 
     this.ending = ending;
-    this.detachments = new Detachments(lists, ending::fence);
     this.portals = portals;
     this.tokens = tokens;
 
@@ -242,6 +240,11 @@ public final class AttachmentsResource implements AdminResource {
     String host = host(exchange);
     Optional<String> initiator = exchange.parameter("initiator");
     Volume volume = volumes.apply(exchange);
+    // A host that leaves by itself hasn't lost anybody's trust.
+    Detachments detachments =
+        new Detachments(
+            lists,
+            exchange.caller().isHost() ? ending::fence : tokens.revokingBefore(ending::fence));
     detachments.detach(
         volume,
         each ->

@@ -10,12 +10,14 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Tokens;
+import io.sandrift.server.admin.http.ValidTokens;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.Znodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +25,9 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/volumes/{name}/tokens}: issues and validates single-use tokens that let one
@@ -31,7 +35,8 @@ import org.apache.curator.framework.CuratorFramework;
  *
  * <p>After attaching, the host has only its attachment's secret. If that begins with {@link
  * Tokens#HOST_PREFIX}, it authorizes the host to view, repeat and delete this attachment, and
- * becomes invalid when the attachment ends.
+ * becomes invalid when the attachment ends. An unused token ends with its issuer's own token, and
+ * when a host is shut out of its volume.
  */
 public final class HostTokensResource implements AdminResource, AutoCloseable {
 
@@ -55,11 +60,25 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
   /**
    * What a token permits, stored under the token's hash. The volume id keeps it from applying to a
    * later volume of the same name.
+   *
+   * @param issuer see {@link Exchange#issuer}
    */
   private record Grant(
-      String volumeId, boolean exclusive, boolean readOnly, String user, Instant expires) {}
+      String volumeId,
+      boolean exclusive,
+      boolean readOnly,
+      String user,
+      Instant expires,
+      @Nullable String issuer) {
 
+    Grant used() {
+      return new Grant(volumeId, exclusive, readOnly, user, Instant.EPOCH, issuer);
+    }
+  }
+
+  private final CuratorFramework zookeeper;
   private final ZnodeTable<Grant> grants;
+  private final ValidTokens issuers;
   private final VolumeCatalog catalog;
   private final AccessLists lists;
   private final Maker maker;
@@ -71,6 +90,7 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
       VolumeCatalog catalog,
       AccessLists lists,
       Maker maker,
+      ValidTokens issuers,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.grants =
@@ -78,6 +98,8 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
             zookeeper,
             ZnodeTree.HOST_TOKENS.path(),
             ZnodeTable.Format.json(FORMAT, Grant.class, CatalogException::ofTable));
+    this.zookeeper = zookeeper;
+    this.issuers = issuers;
     this.catalog = catalog;
     this.lists = lists;
     this.maker = maker;
@@ -123,7 +145,8 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
             body.bool("exclusive", true),
             body.bool("readOnly", false),
             exchange.caller().name(),
-            now.plusMillis(999).truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds));
+            now.plusMillis(999).truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds),
+            exchange.issuer());
     Made token = maker.make(volume.name().value(), grant.exclusive(), grant.readOnly());
     grants.put(Tokens.hash(token.bearer()), grant);
     exchange.secret();
@@ -195,16 +218,38 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
           "attached-elsewhere",
           "host '" + wanted.host() + "' is attached already; choose another name");
     }
-    if (!grants.delete(key)) {
-      throw Problem.ofHostToken();
-    }
+    // The znode stays meanwhile, so that a refusal can't bring back a token that was revoked.
+    grants.update(
+        key,
+        found -> Optional.of(found.filter(grant::equals).orElseThrow(Problem::ofHostToken).used()));
     try {
       attaching.run();
     } catch (RuntimeException e) {
       if (!(e instanceof CatalogException) && !isAttached(volume, wanted)) {
-        grants.put(key, grant);
+        grants.update(key, found -> found.map(used -> grant));
       }
       throw e;
+    }
+  }
+
+  /**
+   * Returns a fence that first revokes the volume's unused tokens. A token names no host, so the
+   * host that is shut out may hold any of them.
+   */
+  public BiConsumer<Volume, Attachment> revokingBefore(BiConsumer<Volume, Attachment> fence) {
+    return (volume, attachment) -> {
+      revokeAll(volume);
+      fence.accept(volume, attachment);
+    };
+  }
+
+  private void revokeAll(Volume volume) {
+    for (String key : Znodes.children(zookeeper, ZnodeTree.HOST_TOKENS.path())) {
+      grants
+          .cached(key)
+          .or(() -> grants.read(key))
+          .filter(grant -> grant.volumeId().equals(volume.id().toString()))
+          .ifPresent(grant -> grants.delete(key));
     }
   }
 
@@ -215,7 +260,8 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
 
   private boolean isFor(Grant grant, Volume volume) {
     return grant.volumeId().equals(volume.id().toString())
-        && grant.expires().isAfter(clock.instant());
+        && grant.expires().isAfter(clock.instant())
+        && !issuers.hasEnded(grant.issuer());
   }
 
   private Optional<Volume> volume(Map<String, String> path) {

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;
@@ -66,6 +67,7 @@ public final class AccessLists implements AutoCloseable {
   private final CuratorFramework zookeeper;
   private final SecretCipher cipher;
   private final CopyPasses unsalted;
+  private final Supplier<Set<String>> issuers;
   private final AccessList unlisted;
   private final ZnodeWatch watch;
 
@@ -82,6 +84,18 @@ public final class AccessLists implements AutoCloseable {
    * @param isOpen whether a volume without a list is open to all initiators
    */
   public AccessLists(CuratorFramework zookeeper, byte[] clusterSecret, boolean isOpen) {
+    this(zookeeper, clusterSecret, isOpen, Set::of);
+  }
+
+  /**
+   * @param issuers the hashes of the admin tokens whose passes are valid now; must not block
+   */
+  public AccessLists(
+      CuratorFramework zookeeper,
+      byte[] clusterSecret,
+      boolean isOpen,
+      Supplier<Set<String>> issuers) {
+    this.issuers = issuers;
     this.zookeeper = Objects.requireNonNull(zookeeper);
     this.cipher = new SecretCipher(clusterSecret);
     this.unsalted = new CopyPasses(clusterSecret, InstantSource.system());
@@ -153,7 +167,13 @@ public final class AccessLists implements AutoCloseable {
 
   /** Whether the volume would admit this initiator if it had that list. Doesn't block. */
   public boolean admits(VolumeId volume, AccessList list, String initiator, InetAddress from) {
-    return list.admits(initiator, from) || passes.isFor(volume, initiator);
+    return !isRevokedPass(initiator)
+        && (list.admits(initiator, from) || passes.isFor(volume, initiator));
+  }
+
+  /** Whether the name is that of a pass whose issuer's token has ended. Doesn't block. */
+  public boolean isRevokedPass(String initiator) {
+    return CopyPasses.isRevoked(initiator, issuers);
   }
 
   /** Whether the initiator's name is that of a pass for the volume. Doesn't block. */
@@ -165,10 +185,13 @@ public final class AccessLists implements AutoCloseable {
    * Lets one command in to copy the volume, for an hour or two, whatever its list says.
    *
    * @param initiator the name of the command's earlier pass; empty for its first one
+   * @param issuer the hash of the admin token with which the pass ends; null for none
    * @throws IllegalArgumentException if the name is of no pass for this volume
    */
-  public CopyPass pass(VolumeId volume, String initiator) {
-    return initiator.isEmpty() ? passes.begin(volume) : passes.renew(volume, initiator);
+  public CopyPass pass(VolumeId volume, String initiator, @Nullable String issuer) {
+    return initiator.isEmpty()
+        ? passes.begin(volume, issuer)
+        : passes.renew(volume, initiator, issuer);
   }
 
   /**

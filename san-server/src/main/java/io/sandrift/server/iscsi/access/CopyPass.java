@@ -9,7 +9,8 @@ import java.time.Instant;
  * @param initiator the name to log in under
  * @param user the CHAP name
  * @param secret the CHAP secret
- * @param expires when the pass stops working for logins; existing sessions stay
+ * @param expires when the pass stops working for logins; existing sessions stay while the issuer's
+ *     token works
  */
 public record CopyPass(String initiator, String user, String secret, Instant expires) {
 

@@ -14,8 +14,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Issues and verifies temporary iSCSI credentials (passes) with which an administrator's command
@@ -24,7 +28,9 @@ import java.util.regex.Pattern;
  *
  * <p>A pass is an initiator name and a CHAP user with its secret. Both are derived from the
  * cluster's secret, the volume and the hour. So every server can verify a pass without storing it,
- * and each pass expires by itself, even if the command was killed. Safe for all threads.
+ * and each pass expires by itself, even if the command was killed. The name also has a fingerprint
+ * of the admin token that has asked for the pass, so that the pass ends with it. Safe for all
+ * threads.
  */
 final class CopyPasses {
 
@@ -42,7 +48,16 @@ final class CopyPasses {
    */
   private static final String USER = "copy";
 
-  private static final int NONCE_BYTES = 8;
+  /**
+   * A name's 16 digits begin with this, and continue with the issuer's fingerprint and a nonce. In
+   * the names of release 0.8 they are all random.
+   */
+  private static final String HAS_ISSUER = "1553";
+
+  /** The fingerprint of an issuer that can't end. */
+  private static final String PERMANENT = "000000";
+
+  private static final int NONCE_BYTES = 3;
   private static final int MARK_BYTES = 16;
 
   private final SecureRandom random = new SecureRandom();
@@ -62,23 +77,29 @@ final class CopyPasses {
     return new CopyPasses(Hashes.hmac(key, "salt " + HexFormat.of().formatHex(salt)), clock);
   }
 
-  /** A pass for a volume under a new name. */
-  CopyPass begin(VolumeId volume) {
+  /**
+   * A pass for a volume under a new name.
+   *
+   * @param issuer the hash of the token with which the pass ends; null for none
+   */
+  CopyPass begin(VolumeId volume, @Nullable String issuer) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
-    String drawn = HexFormat.of().formatHex(nonce);
+    String drawn = HAS_ISSUER + fingerprint(issuer) + HexFormat.of().formatHex(nonce);
     return pass(volume, PREFIX + drawn + "." + mark(volume, drawn));
   }
 
   /**
    * Renews a pass for a command that is still copying: the same name with a new secret.
    *
-   * @throws IllegalArgumentException if the name doesn't belong to a pass for this volume
+   * @throws IllegalArgumentException if the name doesn't belong to this issuer's pass for this
+   *     volume
    */
-  CopyPass renew(VolumeId volume, String initiator) {
-    if (!isFor(volume, initiator)) {
+  CopyPass renew(VolumeId volume, String initiator, @Nullable String issuer) {
+    if (!isFor(volume, initiator)
+        || issuerOf(initiator).filter(its -> !its.equals(fingerprint(issuer))).isPresent()) {
       throw new IllegalArgumentException(
-          "the initiator's name is of no pass for this volume; ask for one without a name");
+          "the initiator's name is of no pass of yours for this volume; ask for one without a name");
     }
     return pass(volume, initiator);
   }
@@ -90,6 +111,29 @@ final class CopyPasses {
         && MessageDigest.isEqual(
             mark(volume, name.group(1)).getBytes(StandardCharsets.US_ASCII),
             name.group(2).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /**
+   * Whether the name is that of a pass whose issuer has ended.
+   *
+   * @param issuers the hashes of the tokens that work now
+   */
+  static boolean isRevoked(String initiator, Supplier<Set<String>> issuers) {
+    return issuerOf(initiator)
+        .filter(its -> !its.equals(PERMANENT))
+        .filter(its -> issuers.get().stream().map(CopyPasses::fingerprint).noneMatch(its::equals))
+        .isPresent();
+  }
+
+  private static Optional<String> issuerOf(String initiator) {
+    int start = PREFIX.length() + HAS_ISSUER.length();
+    return NAME.matcher(initiator).matches() && initiator.startsWith(PREFIX + HAS_ISSUER)
+        ? Optional.of(initiator.substring(start, start + PERMANENT.length()))
+        : Optional.empty();
+  }
+
+  private static String fingerprint(@Nullable String issuer) {
+    return issuer == null ? PERMANENT : issuer.substring(0, PERMANENT.length());
   }
 
   /** The authentication currently required of the pass's holder. */

@@ -49,8 +49,10 @@ public final class Pairs implements AutoCloseable {
    * An unused token, stored under its secret's hash.
    *
    * @param replaces the pair that its holder may take over, with all its mirrors; empty for none
+   * @param issuer the hash of that user's token, if this token ends with it
    */
-  private record Invitation(String user, Instant expires, String replaces) {}
+  private record Invitation(
+      String user, Instant expires, String replaces, @Nullable String issuer) {}
 
   private final ZnodeTable<Pair> pairs;
   private final ZnodeTable<Invitation> invitations;
@@ -131,9 +133,17 @@ public final class Pairs implements AutoCloseable {
         .findAny();
   }
 
-  /** The user who made the unused token with this secret. Doesn't block. */
-  public Optional<String> inviter(String secret) {
-    return invitations.cached(Pair.hash(secret)).filter(this::isValid).map(Invitation::user);
+  /**
+   * The user who made the unused token with this secret. Doesn't block.
+   *
+   * @param hasEnded whether the user's token with this hash no longer works
+   */
+  public Optional<String> inviter(String secret, Predicate<String> hasEnded) {
+    return invitations
+        .cached(Pair.hash(secret))
+        .filter(this::isValid)
+        .filter(found -> Optional.ofNullable(found.issuer()).filter(hasEnded).isEmpty())
+        .map(Invitation::user);
   }
 
   private boolean isValid(Invitation invitation) {
@@ -143,9 +153,10 @@ public final class Pairs implements AutoCloseable {
   /**
    * Makes a token that works once, within an hour.
    *
+   * @param issuer the hash of the user's token, if the new token is to end with it
    * @param replaces the name of a pair that is to be renewed; empty for a new one
    */
-  public PairTokenView invite(Endpoint own, String user, String replaces) {
+  public PairTokenView invite(Endpoint own, String user, @Nullable String issuer, String replaces) {
     if (!replaces.isEmpty() && pairs.cached(replaces).isEmpty() && !hasMirrors.test(replaces)) {
       named(replaces);
     }
@@ -156,7 +167,7 @@ public final class Pairs implements AutoCloseable {
     }
     PairingToken token = new PairingToken(own, Pair.newSecret(), true);
     Instant expires = clock.instant().plus(TOKEN_LIFETIME).truncatedTo(ChronoUnit.SECONDS);
-    invitations.put(Pair.hash(token.secret()), new Invitation(user, expires, replaces));
+    invitations.put(Pair.hash(token.secret()), new Invitation(user, expires, replaces, issuer));
     return new PairTokenView(token.text(), expires);
   }
 

@@ -75,7 +75,7 @@ class AccessListsTest {
 
   @Test
   void aPassOnlyReadsBesideAnExclusiveAttachment() {
-    String pass = other.pass(volume, "").initiator();
+    String pass = other.pass(volume, "", null).initiator();
     assertThat(other.confirmLogin(volume, pass).join()).isTrue();
 
     one.attach(volume, Attachment.create("host1", true, false, Instant.EPOCH), null);
@@ -85,7 +85,7 @@ class AccessListsTest {
 
   @Test
   void aLoginFindsAnImportMarkThatItsServerHasNotCached() {
-    String pass = other.pass(volume, "").initiator();
+    String pass = other.pass(volume, "", null).initiator();
     assertThat(other.confirmAgainstMark(volume, HOST).join()).isTrue();
 
     try (ImportMarks marks = new ImportMarks(zookeeper)) {
@@ -214,14 +214,14 @@ class AccessListsTest {
 
   @Test
   void afterANewSaltTheClusterSecretAloneMakesNoPass() throws Exception {
-    String stolen = new CopyPasses(SECRET, InstantSource.system()).begin(volume).initiator();
+    String stolen = new CopyPasses(SECRET, InstantSource.system()).begin(volume, null).initiator();
     assertThat(other.admits(volume, stolen, from)).isTrue();
     zookeeper.createContainers("/sandrift");
 
     PassSalt.replace(zookeeper);
 
     await(() -> !one.admits(volume, stolen, from) && !other.admits(volume, stolen, from));
-    String issued = one.pass(volume, "").initiator();
+    String issued = one.pass(volume, "", null).initiator();
     assertThat(other.admits(volume, issued, from)).isTrue();
     assertThat(started(SECRET, false).admits(volume, issued, from)).isTrue();
   }

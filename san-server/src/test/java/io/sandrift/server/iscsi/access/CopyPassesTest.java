@@ -22,7 +22,7 @@ class CopyPassesTest {
 
   @Test
   void everyServerOfTheClusterKnowsAPass() {
-    CopyPass pass = passes.begin(volume);
+    CopyPass pass = passes.begin(volume, null);
     CopyPasses elsewhere = passes("the secret of this cluster");
     assertThat(elsewhere.isFor(volume, pass.initiator())).isTrue();
     assertThat(accepts(elsewhere, pass, pass.initiator())).isTrue();
@@ -31,13 +31,13 @@ class CopyPassesTest {
 
   @Test
   void aPassIsForItsVolumeAlone() {
-    CopyPass pass = passes.begin(volume);
+    CopyPass pass = passes.begin(volume, null);
     assertThat(passes.isFor(VolumeId.random(), pass.initiator())).isFalse();
   }
 
   @Test
   void nameThatWasNotIssuedIsNotAPass() {
-    String given = passes.begin(volume).initiator();
+    String given = passes.begin(volume, null).initiator();
     char last = given.charAt(given.length() - 1);
     String forged = given.substring(0, given.length() - 1) + (last == '0' ? '1' : '0');
     assertThat(passes.isFor(volume, forged)).isFalse();
@@ -47,14 +47,14 @@ class CopyPassesTest {
 
   @Test
   void aSecretIsForItsNameAlone() {
-    CopyPass one = passes.begin(volume);
-    CopyPass other = passes.begin(volume);
+    CopyPass one = passes.begin(volume, null);
+    CopyPass other = passes.begin(volume, null);
     assertThat(accepts(passes, one, other.initiator())).isFalse();
   }
 
   @Test
   void aPassLastsAnHourAtLeastAndThenEndsByItself() {
-    CopyPass pass = passes.begin(volume);
+    CopyPass pass = passes.begin(volume, null);
     now = now.plus(Duration.ofMinutes(60));
     assertThat(accepts(passes, pass, pass.initiator())).isTrue();
     now = pass.expires().minusSeconds(1);
@@ -65,9 +65,9 @@ class CopyPassesTest {
 
   @Test
   void aPassIsRenewedUnderItsName() {
-    CopyPass first = passes.begin(volume);
+    CopyPass first = passes.begin(volume, null);
     now = now.plus(Duration.ofMinutes(50));
-    CopyPass next = passes.renew(volume, first.initiator());
+    CopyPass next = passes.renew(volume, first.initiator(), null);
     assertThat(next.initiator()).isEqualTo(first.initiator());
     assertThat(next.expires()).isAfter(first.expires());
     now = first.expires();
@@ -76,17 +76,26 @@ class CopyPassesTest {
 
   @Test
   void foreignNameCannotBeRenewedAsAPass() {
-    assertThatThrownBy(() -> passes.renew(volume, "iqn.2026-11.com.example:host1"))
+    assertThatThrownBy(() -> passes.renew(volume, "iqn.2026-11.com.example:host1", null))
         .isInstanceOf(IllegalArgumentException.class);
-    String another = passes.begin(VolumeId.random()).initiator();
-    assertThatThrownBy(() -> passes.renew(volume, another))
+    String another = passes.begin(VolumeId.random(), null).initiator();
+    assertThatThrownBy(() -> passes.renew(volume, another, null))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
   void aPassDoesNotShowItsSecret() {
-    CopyPass pass = passes.begin(volume);
+    CopyPass pass = passes.begin(volume, null);
     assertThat(pass.toString().toLowerCase(Locale.ROOT)).doesNotContain(pass.secret());
+  }
+
+  @Test
+  void onlyItsIssuerRenewsAPass() {
+    String name = passes.begin(volume, "aaaaaaaa").initiator();
+
+    assertThat(passes.renew(volume, name, "aaaaaaaa").initiator()).isEqualTo(name);
+    assertThatThrownBy(() -> passes.renew(volume, name, "bbbbbbbb"))
+        .hasMessageContaining("no pass of yours");
   }
 
   private boolean accepts(CopyPasses by, CopyPass pass, String initiator) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete",
     description =
-        "Shut a host out of a volume. Succeeds only when none of its writes can land any more; repeat it until then.",
+        "Shut a host out of a volume, and revoke the volume's unused tokens. Succeeds only when none of its writes can land any more; repeat it until then.",
     footer = "  sandrift attachment delete db host1")
 final class AttachmentDeleteCommand implements Runnable {
 

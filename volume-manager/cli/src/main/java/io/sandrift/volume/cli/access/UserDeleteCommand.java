@@ -14,7 +14,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "delete",
     aliases = "rm",
-    description = "Delete a user; its token stops working.",
+    description =
+        "Delete a user; its token stops working, and so do the unused tokens for hosts and sites that it has made. Its exports and imports end.",
     exitCodeList = "3:there is no such user",
     footer = "  sandrift user delete ann")
 final class UserDeleteCommand implements Runnable {
