@@ -63,7 +63,7 @@ class ReleasedClusterIT {
         .atMost(Sandrift.DEADLINE)
         .untilAsserted(() -> assertThat(run("volume show history")).contains("3 copies in sync"));
 
-    run("store scrub --volume history --rate 1GiB");
+    run("store scrub --rate 1GiB");
   }
 
   @Test

@@ -489,7 +489,7 @@ public final class ServerSettings {
           "replication.unsure-wait",
           SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(365)),
           Duration.ofMinutes(5),
-          "Time that a copy which lost unflushed writes waits for the other copies, before it continues from its flushed data.");
+          "Time that a copy which lost unflushed writes waits for the other copies, before it continues from its flushed data. Also the time that a read of an unverified block waits for a missing copy, before it fails.");
 
   public static final Setting<Integer> LIMIT_CONNECTIONS =
       declare(

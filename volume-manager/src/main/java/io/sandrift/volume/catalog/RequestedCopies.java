@@ -103,6 +103,7 @@ public record RequestedCopies(int replicas, int minInSync) {
 
   /**
    * The changes that bring a volume closer to this request, without making any write wait.
+   * Min-in-sync rises only when all copies are in sync, so that a server may fail afterwards.
    *
    * @param servers how many servers can take copies now
    * @param copiesInSync gives the fewest that any partition has; asked only if that matters
@@ -113,7 +114,7 @@ public record RequestedCopies(int replicas, int minInSync) {
     }
     int copies = Math.max(live.replicas(), Math.min(replicas, servers));
     int minimum = minInSyncFor(copies);
-    if (minimum <= live.minInSync() || copiesInSync.getAsInt() < minimum) {
+    if (minimum <= live.minInSync() || copiesInSync.getAsInt() < copies) {
       minimum = live.minInSync();
     }
     return copies == live.replicas() && minimum == live.minInSync()

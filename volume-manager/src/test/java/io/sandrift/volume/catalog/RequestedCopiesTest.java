@@ -33,11 +33,11 @@ class RequestedCopiesTest {
   }
 
   @Test
-  void minInSyncRisesOnlyWhenNoWriteWouldWait() {
+  void minInSyncRisesOnlyWhenAllCopiesAreInSync() {
     Volume raised = OLD.changed(replicas(3));
 
-    assertThat(copies(step(raised, 3, 1))).isEqualTo("3/1");
-    assertThat(copies(step(raised, 3, 2))).isEqualTo("3/2");
+    assertThat(copies(step(raised, 3, 2))).isEqualTo("3/1");
+    assertThat(copies(step(raised, 3, 3))).isEqualTo("3/2");
   }
 
   @Test

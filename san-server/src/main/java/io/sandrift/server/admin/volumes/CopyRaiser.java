@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LiveProperties;
 import io.sandrift.volume.catalog.RequestedCopies;
 import io.sandrift.volume.catalog.TransactionalCatalog;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -62,8 +63,12 @@ public final class CopyRaiser implements AutoCloseable {
     thread.every(
         PAUSE,
         () -> {
-          if (isInCharge.getAsBoolean()) {
-            runOnce();
+          try {
+            if (isInCharge.getAsBoolean()) {
+              runOnce();
+            }
+          } catch (UnavailableException e) {
+            log.debug("Volumes get their copies later: {}", e.getMessage());
           }
         });
   }
