@@ -115,6 +115,29 @@ class GuidesTest {
     assertThat(examples.stream().flatMap(example -> refusal(example).stream())).isEmpty();
   }
 
+  /** Every user of a machine can read a command's arguments. */
+  @Test
+  void noExampleInTheHelpHasATokenAsAnArgument() {
+    assertThat(footers(SANDRIFT))
+        .filteredOn(line -> line.matches(".*sandrift .* ([A-Z]+_)?TOKEN( .*)?"))
+        .isEmpty();
+  }
+
+  /** Without their paths, /lab/storage-admins would get the role of /it/storage-admins. */
+  @Test
+  void theStepsForKeycloakNameGroupsByTheirPaths() throws IOException {
+    String page = Files.readString(ROOT.resolve("docs/tasks/single-sign-on.md"));
+    Pattern rule = Pattern.compile("--role [a-z]+=(\\S+)");
+
+    assertThat(
+            Stream.concat(page.lines(), footers(SANDRIFT))
+                .flatMap(line -> rule.matcher(line).results())
+                .map(found -> found.group(1)))
+        .isNotEmpty()
+        .allMatch(group -> group.startsWith("/"), "is a path");
+    assertThat(page).contains("Leave *Full group path* on");
+  }
+
   private static Stream<String> footers(CommandLine command) {
     return Stream.concat(
         String.join("\n", command.getCommandSpec().usageMessage().footer())

@@ -36,6 +36,15 @@ class RoleMappingTest {
   }
 
   @Test
+  void aGroupOfTheSameNameInAnotherBranchGivesNoRole() {
+    RoleMapping mapping = new RoleMapping("groups", List.of(new Rule(Role.ADMIN, "/ops", false)));
+
+    assertThat(mapping.matching(person(Map.of("groups", List.of("/ops"))))).hasSize(1);
+    assertThat(mapping.matching(person(Map.of("groups", List.of("/lab/ops", "/ops/guests")))))
+        .isEmpty();
+  }
+
+  @Test
   void aVerifiedAddressMatchesInAnyCase() {
     assertThat(roleOf(Map.of("email", "Kim@Example.com", "email_verified", true)))
         .contains(Role.ADMIN);
