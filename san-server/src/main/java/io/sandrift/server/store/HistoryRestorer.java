@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -110,7 +111,7 @@ final class HistoryRestorer {
     return status;
   }
 
-  /** A block that is unverified at the source is unverified here. */
+  /** A block that is unverified at the source is unverified here, even if it wasn't written. */
   private void markUnverified() throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     for (HistoryPart.UnverifiedBlock markUnverified : part.doubts()) {
@@ -137,6 +138,7 @@ final class HistoryRestorer {
     differences.clear();
     if (!records.isLayered(unit)
         && !records.slots().compressed().contains(records.mainExtent(unit))
+        && part.doubts().isEmpty()
         && wanted.stream().allMatch(this::isReplaceable)
         && replace()) {
       return;
@@ -334,9 +336,22 @@ final class HistoryRestorer {
           layer.key,
           run.offset(),
           layer.wanted.bytes(run.offset(), run.length()),
-          layer.wanted.damageIn(run),
+          flawsIn(layer, run),
           System.nanoTime());
     }
+  }
+
+  /** An unverified block is written as such, so that no crash leaves it with a valid checksum. */
+  private long @Nullable [] flawsIn(Difference layer, BlockMasks.Run run) {
+    long[] flaws = layer.wanted.damageIn(run);
+    for (HistoryPart.UnverifiedBlock block : part.doubts()) {
+      int within = block.offset() - run.offset();
+      if (block.layer().equals(layer.key) && within >= 0 && within < run.length()) {
+        flaws = flaws == null ? new long[run.length() / BlockMasks.BYTES] : flaws;
+        flaws[within / BlockMasks.BYTES] = block.sum();
+      }
+    }
+    return flaws;
   }
 
   private IoStatus after(IoStatus flushed, Step step) {
