@@ -60,7 +60,7 @@ final class MessageCodec {
   /**
    * As {@link #COPY}, with several grains. Their lengths come before their bytes. A byte of 1 may
    * follow, which says that the source has the unit compressed, and then the list of unverified
-   * blocks, which release 0.8 ignores.
+   * blocks. Release 0.8 would ignore that list, and so isn't sent such a copy.
    */
   private static final int COPY_RUN = 41;
 

@@ -6,6 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.StretchLevels;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.ledger.PartitionMetadata;
@@ -142,7 +143,12 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
           Answer answer = bytes == null ? Answer.Plain.LOST : decode(server, bytes);
           loop.run(() -> then.accept(answer));
         };
-    loop.afterTurn(() -> messages.send(server, encoded, answered));
+    if (message instanceof Message.Write write && write.content().hasUnverified()) {
+      // An older server would give those blocks valid checksums, so its resync has to wait.
+      loop.afterTurn(() -> messages.send(server, Feature.UNVERIFIED_COPIES, encoded, answered));
+    } else {
+      loop.afterTurn(() -> messages.send(server, encoded, answered));
+    }
   }
 
   @Override

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * server then speaks and announces that version.
  */
 public enum Feature {
-  ;
+  /** A block that a resync sends as unverified stays so at its receiver. */
+  UNVERIFIED_COPIES(11);
 
   private final int version;
 

@@ -105,11 +105,19 @@ public final class PeerMessages {
    *     call
    */
   public void send(ServerId to, ByteBuf message, Consumer<byte @Nullable []> then) {
-    Outcome outcome = new Outcome(then);
+    send(to, message, new Outcome(Topic.ANY_VERSION, then));
+  }
+
+  /** The same, but a server that lacks the feature isn't sent the message, and gives no answer. */
+  public void send(ServerId to, Feature needed, ByteBuf message, Consumer<byte @Nullable []> then) {
+    send(to, message, new Outcome(needed.version(), then));
+  }
+
+  private void send(ServerId to, ByteBuf message, Outcome outcome) {
     PeerLinks.OfLoop own = ownLinks.get().orElse(null);
     PeerConnection connection = own == null ? null : own.find(to);
     if (connection != null && connection.isOpen()) {
-      connection.call(topic, CallFrame.NO_TIMEOUT, message, outcome);
+      call(connection, message, outcome);
     } else if (loop.inEventLoop()) {
       sendByLane(to, message, outcome);
     } else {
@@ -128,21 +136,24 @@ public final class PeerMessages {
       outcome.lost();
       return;
     }
-    connection.whenOpen(
-        stands -> {
-          if (connection.isOpen()) {
-            connection.call(topic, CallFrame.NO_TIMEOUT, message, outcome);
-          } else {
-            message.release();
-            outcome.lost();
-          }
-        });
+    connection.whenOpen(stands -> call(connection, message, outcome));
+  }
+
+  private void call(PeerConnection connection, ByteBuf message, Outcome outcome) {
+    if (connection.isOpen() && connection.version() >= outcome.oldestVersion) {
+      connection.call(topic, CallFrame.NO_TIMEOUT, message, outcome);
+    } else {
+      message.release();
+      outcome.lost();
+    }
   }
 
   private final class Outcome implements PendingCall.Listener {
+    private final int oldestVersion;
     private final Consumer<byte @Nullable []> then;
 
-    Outcome(Consumer<byte @Nullable []> then) {
+    Outcome(int oldestVersion, Consumer<byte @Nullable []> then) {
+      this.oldestVersion = oldestVersion;
       this.then = then;
     }
 

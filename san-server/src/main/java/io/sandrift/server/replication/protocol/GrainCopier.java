@@ -251,6 +251,9 @@ final class GrainCopier {
       } else if (answer == Answer.Plain.FULL && member.isCatchingUp()) {
         then.ended(Result.NO_SPACE, null);
       } else {
+        if (content.hasUnverified()) {
+          member.noteFailure(); // an older server can't take it, so the next attempt is delayed
+        }
         fail();
       }
     }

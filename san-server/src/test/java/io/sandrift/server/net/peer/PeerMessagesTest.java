@@ -146,6 +146,38 @@ class PeerMessagesTest {
     assertThat(session.submit(() -> links.find(session, B).isOpen()).get()).isFalse();
   }
 
+  @Test
+  void aMessageThatNeedsAFeatureIsNotSentByAnOlderVersion() throws Exception {
+    PeerLinks older =
+        new PeerLinks(
+            A,
+            SECURITY,
+            PeerLimits.DEFAULT,
+            lanes,
+            NioSocketChannel.class,
+            peer -> Optional.of(link.address()),
+            new PeerVersions(PeerVersions.OLDEST, PeerVersions.OLDEST));
+    try {
+      assertThat(sendUnverifiedCopy(new PeerMessages(server, older, lane, "echo"))).isNull();
+
+      assertThat(lane.submit(() -> older.find(lane, B).isOpen()).get()).isTrue();
+      assertThat(servedBy).isEmpty();
+    } finally {
+      older.close();
+    }
+  }
+
+  @Test
+  void aMessageThatNeedsAFeatureReachesAServerThatHasIt() {
+    assertThat(sendUnverifiedCopy(messages)).isNotNull();
+  }
+
+  private static byte[] sendUnverifiedCopy(PeerMessages by) {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    by.send(B, Feature.UNVERIFIED_COPIES, Unpooled.wrappedBuffer(new byte[] {1}), answer::complete);
+    return answer.join();
+  }
+
   private void awaitOwnConnection() {
     await().atMost(SOON).until(() -> session.inEventLoop(sendFromSession()));
   }
