@@ -247,7 +247,6 @@ final class ClusterScenario implements Scenario {
     early.comeBack();
     useWhileDegraded(UNSURE_WAIT.multipliedBy(2 + random.nextInt(2)), writes);
     if (damage.keepsChecksums()
-        && early.showsMountId
         && snapshots.isEmpty()
         && logIn().isPresent()
         && host.unreadableBlocks() < Host.SIZE / DriveFile.PAGE) {

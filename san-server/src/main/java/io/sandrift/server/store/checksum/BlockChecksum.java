@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  *
  * <p>A withheld block is an unverified one that waits for replicas which are out of sync, and which
  * have missed no write to it. Only the primary that has seen them leave knows that, so it is stored
- * here. Any write to the block ends it, and so does a power cut that may have hidden a write.
+ * here. Any write to the block ends it, durably, so that a power cut need not.
  *
  * <p>On disk, the kind is stored as a <em>seal</em>: a hash of the kind, the low bits and the
  * block's number. So a checksum that is itself corrupt counts as {@link #LOST}: it neither makes
@@ -114,9 +114,11 @@ public final class BlockChecksum {
     return (checksum & ~LOW_BITS) == DAMAGED;
   }
 
-  /** What a power cut leaves of a checksum. A damaged block stays damaged. */
+  /** What a power cut leaves of a checksum. A damaged or withheld block stays so. */
   static long unverified(long checksum) {
-    return checksum == NONE || isDamaged(checksum) ? checksum : UNVERIFIED | (checksum & LOW_BITS);
+    return checksum == NONE || isDamaged(checksum) || isWithheld(checksum)
+        ? checksum
+        : UNVERIFIED | (checksum & LOW_BITS);
   }
 
   public static boolean isUnverified(long checksum) {

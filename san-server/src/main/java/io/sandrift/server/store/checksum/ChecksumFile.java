@@ -51,6 +51,9 @@ final class ChecksumFile implements Closeable {
   /** The pages in which a read has found entries that are no checksums. */
   private final Set<Integer> damagedPages = ConcurrentHashMap.newKeySet();
 
+  /** The blocks whose checksum on the disk may be of the kind "withheld". */
+  private final DamagedBlocks withheld = new DamagedBlocks();
+
   /** Stands for the file in the cache, which outlives it. */
   private final Object key = new Object();
 
@@ -170,6 +173,7 @@ final class ChecksumFile implements Closeable {
           checksums[i] == BlockChecksum.LOST
               && stored != BlockChecksum.seal(checksums[i], first + i);
     }
+    noteWithheld(first, checksums);
     if (isDamaged && damagedPages.add(first / BLOCKS_PER_PAGE) && damagedPages() <= MAX_LOGGED) {
       LOG.warn(
           "page {} of {} is damaged, so up to {} blocks are unverified; check the disk",
@@ -181,6 +185,7 @@ final class ChecksumFile implements Closeable {
   }
 
   private void write(int first, long[] checksums, boolean isDurable) throws IOException {
+    noteWithheld(first, checksums);
     boolean isWritten = false;
     try {
       if (isDurable) {
@@ -203,6 +208,33 @@ final class ChecksumFile implements Closeable {
   void put(int first, long... checksums) throws IOException {
     if (hasPage(first / BLOCKS_PER_PAGE)) {
       write(first, checksums, false);
+    }
+  }
+
+  /**
+   * Removes the checksums of blocks that are about to change. A withheld one goes durably: after a
+   * power cut, it would let a replica that has missed the change undo it.
+   */
+  void remove(int first, int count) throws IOException {
+    if (!withheld.isAnyIn(first, count)) {
+      put(first, new long[count]);
+      return;
+    }
+    putDurably(first, new long[count]);
+    for (int i = 0; i < count; i++) {
+      withheld.set(first + i, false);
+    }
+  }
+
+  DamagedBlocks withheld() {
+    return withheld;
+  }
+
+  private void noteWithheld(int first, long[] checksums) {
+    for (int i = 0; i < checksums.length; i++) {
+      if (BlockChecksum.isWithheld(checksums[i])) {
+        withheld.set(first + i, true);
+      }
     }
   }
 

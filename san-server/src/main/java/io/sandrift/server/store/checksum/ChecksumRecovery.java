@@ -76,6 +76,9 @@ public final class ChecksumRecovery {
     unchecked.or(unverified.regions());
     if (!cut.isEmpty()) {
       saveDamage();
+    } else if (!regions.isEmpty()) {
+      // The disk may have a withheld checksum that the last run has replaced only in the cache.
+      syncChecksums();
     }
   }
 
@@ -120,10 +123,11 @@ public final class ChecksumRecovery {
     }
   }
 
-  /** The regions with damaged or unverified blocks. */
+  /** The regions with damaged or unverified blocks, or with blocks that were withheld. */
   BitSet flawedRegions() {
     BitSet regions = damage.regions();
     regions.or(unverified.regions());
+    regions.or(checksums.withheld().regions());
     return regions;
   }
 

@@ -421,7 +421,8 @@ public final class ChecksummedFile implements ExtentFile {
   /** Whether a write within one region would need no sync, as far as is known. */
   public boolean isPrepared(long position, int length) {
     return marks.isMarked(StaleChecksumMap.regionOf(position))
-        && !damage.isAnyIn(blockAt(position), blocksIn(position, length));
+        && !damage.isAnyIn(blockAt(position), blocksIn(position, length))
+        && !checksums.withheld().isAnyIn(blockAt(position), blocksIn(position, length));
   }
 
   /**
@@ -586,7 +587,7 @@ public final class ChecksummedFile implements ExtentFile {
       throws IOException {
     int first = blockAt(position);
     int start = source.position();
-    checksums.put(first, new long[after.length]);
+    checksums.remove(first, after.length);
     try {
       data.write(source, position);
     } catch (IOException e) {
@@ -619,6 +620,9 @@ public final class ChecksummedFile implements ExtentFile {
       long damaged =
           length < BLOCK_BYTES ? readForReplay(at, block, badSectors) : BlockChecksum.NONE;
       after[i] = patch(block, damaged, from, source.slice(source.position(), length));
+      if (checksums.withheld().isAnyIn(first + i, 1)) {
+        checksums.remove(first + i, 1);
+      }
       if (BlockChecksum.isDamaged(after[i])) {
         marks.noteDamaged(upkeep::flawedRegions);
         // First, or a crash could make its zeros look sound.
@@ -764,7 +768,7 @@ public final class ChecksummedFile implements ExtentFile {
     locks.of(position).noteChange();
     int first = blockAt(position);
     long[] none = new long[length / BLOCK_BYTES];
-    checksums.put(first, none);
+    checksums.remove(first, none.length);
     inspector.noteChanged(first, none);
   }
 

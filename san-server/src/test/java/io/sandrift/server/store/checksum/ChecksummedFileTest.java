@@ -300,6 +300,42 @@ class ChecksummedFileTest {
     assertThat(file.checksum(0)).isEqualTo(BlockChecksum.LOST);
   }
 
+  @Test
+  void aWithheldBlockStaysSoInAPowerCut() throws IOException {
+    withholdDurably();
+
+    files.cutPower(new Random(1));
+    open(true);
+
+    assertThat(file.checksum(0)).isEqualTo(BlockChecksum.withheld(7));
+  }
+
+  @ParameterizedTest(name = "accepted before a kill: {0}")
+  @ValueSource(booleans = {true, false})
+  void noPowerCutMakesABlockWithheldAgainOnceItIsWritten(boolean isAccepted) throws IOException {
+    for (int seed = 0; seed < 20; seed++) {
+      withholdDurably();
+      if (isAccepted) {
+        file.acceptUnverified(0);
+        open(false);
+      }
+      write(0, BLOCK, 2);
+      file.sync();
+
+      files.cutPower(new Random(seed));
+      open(true);
+
+      assertThat(BlockChecksum.isWithheld(file.checksum(0))).isFalse();
+    }
+  }
+
+  private void withholdDurably() throws IOException {
+    write(0, BLOCK, 1);
+    file.sync();
+    file.markUnverified(0, BlockChecksum.withheld(7));
+    file.upkeep().saveDamage();
+  }
+
   private void ruinSums(int length) throws IOException {
     useRealFiles();
     write(0, 64 * BLOCK, 1);
