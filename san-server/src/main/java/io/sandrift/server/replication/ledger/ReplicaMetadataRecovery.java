@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.server.replication.protocol.CutOffReplicas;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -146,6 +147,9 @@ final class ReplicaMetadataRecovery {
         } else if (!record.isNone() && hasLostWrites && !volume.getValue().isClean()) {
           record = record.unsure();
           unsure++;
+        } else if (hasLostWrites) {
+          // Even where all data were durable, their checksums may not have been.
+          record = record.with(CutOffReplicas.NONE);
         }
         if (!record.equals(records.record(number))) {
           long move = records.move(number);

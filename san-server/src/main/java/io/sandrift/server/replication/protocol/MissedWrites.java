@@ -17,7 +17,8 @@ import java.util.Set;
  * <p>The resync bitmap is too coarse for that: it works by grains, and includes the writes of a
  * replica's last minute in sync. This record is exact. It covers the replicas that fell out of sync
  * during this primary's term or with its takeover, and is discarded when the term ends. What it
- * shows of an unverified block is therefore {@linkplain SalvagedRange#withhold stored}.
+ * shows of unverified blocks is therefore stored: at once as the {@link CutOffReplicas}, and then
+ * {@linkplain SalvagedRange#withhold with each block}, which also lasts through a power cut.
  */
 final class MissedWrites {
 
@@ -70,17 +71,29 @@ final class MissedWrites {
    * Otherwise its answer could change nothing, and no repair needs to wait for it.
    */
   boolean mayBeCurrent(ServerId server, Block block, List<Answer.Salvaged> members) {
-    return hasMissedNothing(server, block)
-        || block.unchanged == Unchanged.SINCE_ALL_WERE_IN_SYNC
+    return isCurrent(server, block)
         || !isMarked(block)
         || members.stream().anyMatch(member -> !member.isMarked());
+  }
+
+  /** Whether this term or an earlier one shows that a server has missed no write to a block. */
+  boolean isCurrent(ServerId server, Block block) {
+    return hasMissedNothing(server, block) || isRecordedAsCurrent(server, block);
+  }
+
+  private boolean isRecordedAsCurrent(ServerId server, Block block) {
+    return switch (block.unchanged) {
+      case SINCE_ALL_WERE_IN_SYNC -> true;
+      case SINCE_POWER_CUT -> replica.copy().record().cutOff().contains(server);
+      case UNKNOWN -> false;
+    };
   }
 
   /**
    * Whether this term shows that a server has missed no write to a block. The block's checksum
    * still shows that when the record has overflowed, or has a write to another view of it.
    */
-  boolean hasMissedNothing(ServerId server, Block block) {
+  private boolean hasMissedNothing(ServerId server, Block block) {
     ChangedBlocks blocks = missed.get(server);
     return blocks != null
         && (block.unchanged != Unchanged.UNKNOWN || !blocks.mayContain(block.offset));
@@ -113,7 +126,7 @@ final class MissedWrites {
     }
     if (!hasMissedNothing) {
       boolean wasCurrent =
-          block.unchanged == Unchanged.SINCE_ALL_WERE_IN_SYNC
+          isRecordedAsCurrent(server, block)
               && record.isCoveredBy(replica.copy().record().cleared());
       if (!wasCurrent) {
         return Recency.UNKNOWN;

@@ -337,7 +337,7 @@ final class RangeRepair {
     private boolean isCurrentEverywhere(int offset) {
       return replica.entry().replicas().stream()
           .filter(server -> replica.entry().isBehind(server) && primaryRole.mayHaveOwnData(server))
-          .allMatch(server -> primaryRole.missedWrites().hasMissedNothing(server, block(offset)));
+          .allMatch(server -> primaryRole.missedWrites().isCurrent(server, block(offset)));
     }
 
     private boolean mayVerify(ServerId server) {

@@ -513,9 +513,10 @@ public final class Replica {
     if (copy.record().isUnsure()) {
       // The entry records the possible loss of writes, so it is saved before the record's unsure
       // flag is cleared.
-      environment().saveEntry(partition, step(mine, () -> copy.inSync(entry.epoch(), 0, open)));
+      environment()
+          .saveEntry(partition, step(mine, () -> copy.leads(entry.epoch(), mine.removed(), open)));
     } else {
-      copy.inSync(entry.epoch(), 0, () -> {});
+      copy.leads(entry.epoch(), mine.removed(), () -> {});
       open.run();
     }
   }

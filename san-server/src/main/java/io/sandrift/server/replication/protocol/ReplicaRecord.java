@@ -8,11 +8,16 @@ package io.sandrift.server.replication.protocol;
  * @param cleared the epoch at which its marks were last cleared
  * @param isUnsure whether acknowledged writes may be missing, after a power cut or a failed sync;
  *     true until the replica has resynced again
+ * @param cutOff of use only to this replica, and so never sent; every other change empties it
  */
-public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
+public record ReplicaRecord(long member, long cleared, boolean isUnsure, CutOffReplicas cutOff) {
 
   /** The record of a store that knows nothing of the partition. */
   public static final ReplicaRecord NONE = new ReplicaRecord(0, 0, false);
+
+  public ReplicaRecord(long member, long cleared, boolean isUnsure) {
+    this(member, cleared, isUnsure, CutOffReplicas.NONE);
+  }
 
   /** The record of an empty copy in the set of a blank entry. */
   public static ReplicaRecord empty(long epoch) {
@@ -46,6 +51,10 @@ public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
 
   ReplicaRecord cleared(long epoch) {
     return new ReplicaRecord(epoch, epoch, isUnsure);
+  }
+
+  public ReplicaRecord with(CutOffReplicas replicas) {
+    return new ReplicaRecord(member, cleared, isUnsure, replicas);
   }
 
   public ReplicaRecord unsure() {

@@ -180,6 +180,11 @@ final class Takeover {
     return new MissedWrites(replica, replaced, isUnsure);
   }
 
+  /** The replicas that have fallen out of sync with this takeover, once the entry is written. */
+  List<ServerId> removed() {
+    return replaced.stream().filter(replica.entry()::isBehind).toList();
+  }
+
   boolean isResumed() {
     return isResumed;
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -98,7 +99,17 @@ final class TrackedStorage {
 
   /** Records that the replica has all writes that were acknowledged at this epoch. */
   void inSync(long epoch, long sourceCleared, Runnable then) {
-    ReplicaRecord sure = record.inSync(epoch, sourceCleared);
+    saveInSync(record.inSync(epoch, sourceCleared), then);
+  }
+
+  /** The same for a new primary, whose takeover has removed these replicas from the set. */
+  void leads(long epoch, List<ServerId> removed, Runnable then) {
+    CutOffReplicas cutOff =
+        copy.mayHaveUnverified() ? record.cutOff().with(removed) : record.cutOff();
+    saveInSync(record.inSync(epoch, 0).with(cutOff), then);
+  }
+
+  private void saveInSync(ReplicaRecord sure, Runnable then) {
     save(hasFailed && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED) ? sure.unsure() : sure, then);
   }
 

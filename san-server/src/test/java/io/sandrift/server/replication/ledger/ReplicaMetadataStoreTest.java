@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.drives.ScriptedDrive;
+import io.sandrift.server.replication.protocol.CutOffReplicas;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
@@ -31,6 +32,8 @@ class ReplicaMetadataStoreTest {
 
   private static final VolumeId VOLUME = VolumeId.random();
   private static final ReplicaRecord RECORD = new ReplicaRecord(7, 5, false);
+  private static final ReplicaRecord WITH_CUT_OFF =
+      RECORD.with(new CutOffReplicas(List.of(11, -12, 13)));
 
   private final ScriptedDrive files = new ScriptedDrive();
   private final AtomicBoolean isStoreHealthy = new AtomicBoolean(true);
@@ -84,6 +87,26 @@ class ReplicaMetadataStoreTest {
     assertThat(partition(0).marks().stream().toArray())
         .isEqualTo(IntStream.range(256, 512).toArray());
     assertThat(partition(1).record()).isEqualTo(ReplicaRecord.NONE);
+  }
+
+  @Test
+  void aKillLeavesTheCutOffReplicas() throws IOException {
+    Durably.save(partition(0), WITH_CUT_OFF);
+    ledger.close();
+    open();
+
+    assertThat(partition(0).record()).isEqualTo(WITH_CUT_OFF);
+  }
+
+  @Test
+  void aPowerCutForgetsTheCutOffReplicasEvenOfACleanVolume() throws IOException {
+    saveAndMark();
+    ledger.volume(VOLUME, 1024).setClean();
+    Durably.save(partition(0), WITH_CUT_OFF);
+
+    reboot();
+
+    assertThat(partition(0).record()).isEqualTo(RECORD);
   }
 
   @Test

@@ -62,6 +62,59 @@ class LateCopyTest {
   }
 
   @Test
+  void aRestartBeforeTheBlockIsReadDoesNotEndTheWait() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    startOnlyAAfterPowerCut(copies, ROT);
+    restartA(copies);
+    assertThat(read(copies)).isEqualTo(RequestOutcome.BUSY);
+
+    copies.b.start();
+    copies.awaitAllInSync();
+
+    assertGoodEverywhere(copies);
+  }
+
+  @Test
+  void aRestartDoesNotEndTheWaitWhereAThirdCopyWasAlreadyBehind() {
+    ManyGrainsFixture copies = withThirdBehind(GOOD);
+    startOnlyAAfterPowerCut(copies, ROT);
+    read(copies);
+    restartA(copies);
+    assertThat(read(copies)).isEqualTo(RequestOutcome.BUSY);
+
+    copies.b.start();
+    copies.await(() -> copies.entry().inSync().contains(copies.b.id));
+
+    assertThat(copies.disk(copies.a).value(GRAIN)).isEqualTo(GOOD);
+  }
+
+  @Test
+  void aCopyThatWasAlreadyBehindDoesNotReplaceTheBlockAfterARestart() {
+    ManyGrainsFixture copies = withThirdBehind(2);
+    SimulatedServer third = copies.world.servers().get(2);
+    startOnlyAAfterPowerCut(copies, 2);
+    restartA(copies);
+
+    third.start();
+    copies.await(() -> copies.entry().inSync().contains(third.id));
+
+    assertThat(copies.disk(copies.a).value(GRAIN)).isEqualTo(2);
+  }
+
+  @Test
+  void aWriteBetweenTwoPowerCutsIsNotUndoneByTheLateCopy() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    startOnlyAAfterPowerCut(copies, ROT);
+    copies.fill(GRAIN, GRAIN + 1, 2);
+    startOnlyAAfterPowerCut(copies, 2);
+
+    copies.b.start();
+    copies.awaitAllInSync();
+
+    assertThat(copies.world.servers()).map(its -> copies.disk(its).value(GRAIN)).containsOnly(2);
+  }
+
+  @Test
   void theBlockIsAcceptedOnceTheOtherServerIsRemoved() {
     ManyGrainsFixture copies = rottenWithoutB(2);
 
@@ -235,6 +288,31 @@ class LateCopyTest {
 
   private static void assertGoodEverywhere(ManyGrainsFixture copies) {
     assertThat(copies.world.servers()).map(its -> copies.disk(its).value(GRAIN)).containsOnly(GOOD);
+  }
+
+  /** A's block is then unverified, and has that value. */
+  private static void startOnlyAAfterPowerCut(ManyGrainsFixture copies, int value) {
+    copies.world.servers().forEach(SimulatedServer::cutPower);
+    doubt(copies, copies.a, value);
+    copies.a.start();
+    copies.pass(copies.world.unsureWait.toSeconds() + 10);
+    copies.await(() -> copies.primary() != null);
+  }
+
+  private static void restartA(ManyGrainsFixture copies) {
+    copies.a.kill();
+    copies.a.start();
+    copies.await(() -> copies.primary() != null);
+  }
+
+  /** The other two have flushed that value since. */
+  private static ManyGrainsFixture withThirdBehind(int value) {
+    ManyGrainsFixture copies = flushed(3, 0);
+    copies.world.servers().get(2).kill();
+    copies.await(() -> copies.entry().inSync().size() == 2);
+    copies.fill(GRAIN, GRAIN + 1, value);
+    copies.world.servers().forEach(server -> copies.disk(server).writeBack(GRAIN));
+    return copies;
   }
 
   private static ManyGrainsFixture rottenWithoutB(int servers) {

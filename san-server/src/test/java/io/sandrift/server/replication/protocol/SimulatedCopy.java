@@ -582,7 +582,7 @@ final class SimulatedCopy implements ReplicaStorage {
     if (!isKnownToStore) {
       replace();
     }
-    record = record.isNone() || isClean ? record : record.unsure();
+    record = record.isNone() || isClean ? record.with(CutOffReplicas.NONE) : record.unsure();
     world.touch(partition);
     for (LoggedValue logged : unapplied) {
       if (logged.isWritten || world.happens(0.5)) {
