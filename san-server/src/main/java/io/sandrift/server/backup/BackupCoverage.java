@@ -74,15 +74,19 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
   }
 
   boolean isBackupDue(Instant now) {
+    return mayRetry(status.failure(), now) && lacksBackup(now);
+  }
+
+  /** Whether a rule has no backup for its present period. */
+  boolean lacksBackup(Instant now) {
     Instant last = status.lastScheduled();
-    return mayRetry(status.failure(), now)
-        && rules()
-            .anyMatch(
-                // A time in the future means that the clock was ahead.
-                rule ->
-                    last == null
-                        || !now.isBefore(rule.dueAfter(last))
-                        || last.isAfter(now.plus(MIN_GRACE)));
+    // A time in the future means that the clock was ahead.
+    return rules()
+        .anyMatch(
+            rule ->
+                last == null
+                    || !now.isBefore(rule.dueAfter(last))
+                    || last.isAfter(now.plus(MIN_GRACE)));
   }
 
   boolean isVerificationDue(Instant now) {

@@ -15,19 +15,26 @@ import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.backup.transfer.PieceDevice;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Upload;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import io.sandrift.volume.schedule.GroupCapture;
+import io.sandrift.volume.text.Words;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,35 +69,90 @@ final class CreateBackupTask implements BackupJobTask {
       BackupJobControl control, BackupTarget target, Repository repository, Executor threads) {
     targets.writable(target.name());
     repository.requireWriter(targets.cluster());
-    takeSnapshots(control.job());
-    boolean isScheduled = control.job().order().by().isEmpty();
-    List<String> failures = new ArrayList<>();
-    for (BackupJob.Part part : control.job().parts()) {
+    BackupJob begun = control.job();
+    List<BackupJob.Part> due =
+        begun.parts().stream().filter(part -> isNeeded(begun, part, begun.order().at())).toList();
+    List<BackupJob.Part> parts =
+        Stream.concat(due.stream(), begun.parts().stream()).distinct().toList();
+    Map<BackupJob.Part, RuntimeException> failures =
+        new LinkedHashMap<>(takeSnapshots(begun, parts));
+    for (BackupJob.Part part : parts) {
+      // A volume that isn't due takes part only to complete its group. Otherwise each retry of a
+      // failing volume would add a backup of all the others.
+      if (part.done()
+          || failures.containsKey(part)
+          || !(due.contains(part) || failures.isEmpty())) {
+        continue;
+      }
       try {
-        if (!part.done()) {
-          backUp(control, target, repository, part, threads);
-        }
-      } catch (BackupException e) {
-        if (!isScheduled) {
+        backUp(control, target, repository, part, threads);
+      } catch (BackupException | LineageException | CatalogException | RetryJobException e) {
+        if (!isScheduledGroup(begun)) {
           throw e;
         }
-        // One unreadable volume must not leave the rest of its group without backups.
+        // One volume must not leave the rest of its group without backups.
         control.check();
-        failures.add(String.valueOf(e.getMessage()));
+        failures.put(part, e);
       }
     }
     BackupJob job = control.job();
     BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
     List<BackupJob.Part> done = job.parts().stream().filter(BackupJob.Part::done).toList();
     done.forEach(part -> record(job, target, index, part.volume()));
-    if (isScheduled && !done.isEmpty() && host.clock().doubt().isEmpty()) {
+    waitOrReport(job, failures);
+    if (job.order().by().isEmpty() && !done.isEmpty() && host.clock().doubt().isEmpty()) {
       new ScheduledExpiry(host, tables, job, target, repository)
           .run(index, new SuccessorCheck(repository, control, threads));
     }
     if (!failures.isEmpty()) {
-      throw BackupException.conflict(failures.get(0));
+      throw BackupException.conflict(
+          String.valueOf(failures.values().iterator().next().getMessage()));
     }
     control.conclude("");
+  }
+
+  private static boolean isScheduledGroup(BackupJob job) {
+    return job.order().by().isEmpty() && job.parts().size() > 1;
+  }
+
+  /** False for a volume of a scheduled group whose own rules ask for no backup at that time. */
+  private boolean isNeeded(BackupJob job, BackupJob.Part part, Instant time) {
+    return !isScheduledGroup(job)
+        || host.findVolume(part.volume())
+            .filter(volume -> tables.coverage(job.order().target(), volume).lacksBackup(time))
+            .isPresent();
+  }
+
+  /**
+   * Lets the job wait for an upload that can continue later, but only until another volume needs
+   * its next backup. Otherwise notes each volume's own failure.
+   */
+  private void waitOrReport(BackupJob job, Map<BackupJob.Part, RuntimeException> failures) {
+    Instant now = host.clock().instant();
+    failures.forEach(
+        (part, failure) -> {
+          if ((failure instanceof CatalogException || failure instanceof RetryJobException)
+              && hasSnapshot(job, part)
+              && job.parts().stream()
+                  .filter(its -> its.done() || !isNeeded(job, its, job.order().at()))
+                  .noneMatch(its -> isNeeded(job, its, now))) {
+            throw failure;
+          }
+        });
+    failures.forEach((part, cause) -> noteFailure(job, part, String.valueOf(cause.getMessage())));
+  }
+
+  private void noteFailure(BackupJob job, BackupJob.Part part, String reason) {
+    BackupStatus.Failure failure =
+        new BackupStatus.Failure(
+            host.clock().instant(), Words.shortened(reason, 600), job.order().by().isEmpty());
+    tables.changeStatus(
+        job.order().target(),
+        part.volume(),
+        status ->
+            status.newest() != null && status.newest().id().equals(job.id())
+                ? status
+                : status.failed(failure));
   }
 
   /**
@@ -107,31 +169,49 @@ final class CreateBackupTask implements BackupJobTask {
         .orElseGet(() -> host.volume(part));
   }
 
-  private void takeSnapshots(BackupJob job) {
-    String name = JobSnapshots.name(job.id());
-    if (job.parts().size() > 1) {
+  private boolean hasSnapshot(BackupJob job, BackupJob.Part part) {
+    return host.catalogCache()
+        .volume(VolumeId.parse(part.volume()))
+        .flatMap(volume -> host.snapshot(volume, JobSnapshots.name(job.id())))
+        .isPresent();
+  }
+
+  /** Returns why volumes of a scheduled group were left out. */
+  private Map<BackupJob.Part, RuntimeException> takeSnapshots(
+      BackupJob job, List<BackupJob.Part> parts) {
+    if (parts.size() > 1) {
       // The job's former server may have died while its snapshots became ready.
       host.snapshots().lineages().finishDecided();
     }
-    if (job.parts().get(0).checkpoint() == null
-        && host.snapshot(volume(job, job.parts().get(0)), name).isEmpty()) {
+    host.catalogCache().catchUp();
+    if (parts.stream().anyMatch(part -> part.checkpoint() != null || hasSnapshot(job, part))) {
+      return Map.of();
+    }
+    Function<BackupJob.Part, SnapshotName> name =
+        part -> new SnapshotName(host.volume(part).name(), JobSnapshots.name(job.id()));
+    Consumer<List<BackupJob.Part>> cut =
+        some ->
+            host.snapshots()
+                .take(
+                    some.stream().map(name).toList(),
+                    JobSnapshots.OWNER,
+                    host.roomCheck(),
+                    this::requireNoImport);
+    if (!isScheduledGroup(job)) {
+      cut.accept(parts);
+      return Map.of();
+    }
+    return GroupCapture.take(
+        parts,
+        cut,
+        part ->
+            host.snapshots().requireReady(name.apply(part), JobSnapshots.OWNER, host.roomCheck()));
+  }
 
-      host.snapshots()
-          .take(
-              job.parts().stream()
-                  .map(host::volume)
-                  .map(volume -> new SnapshotName(volume.name(), name))
-                  .toList(),
-              JobSnapshots.OWNER,
-              host.roomCheck(),
-              volume -> {
-                if (host.imports().read(volume.id()).isPresent()) {
-                  throw BackupException.conflict(
-                      "volume '"
-                          + volume.name()
-                          + "' is being imported or restored, or is a standby");
-                }
-              });
+  private void requireNoImport(Volume volume) {
+    if (host.imports().read(volume.id()).isPresent()) {
+      throw BackupException.conflict(
+          "volume '" + volume.name() + "' is being imported or restored, or is a standby");
     }
   }
 
@@ -151,7 +231,10 @@ final class CreateBackupTask implements BackupJobTask {
             .orElseThrow(
                 () ->
                     BackupException.conflict(
-                        "the backup's snapshot of '" + volume.name() + "' was deleted"));
+                        "the backup's snapshot of '%s' was deleted%s"
+                            .formatted(
+                                volume.name(),
+                                isScheduledGroup(job) ? ", or couldn't be taken" : "")));
     BackupName name = new BackupName(part.volume(), job.id());
     TargetLedger.Store ledger = tables.ledger(target);
     BackupIndex index = new BackupIndex(repository, ledger.read());
@@ -450,17 +533,17 @@ final class CreateBackupTask implements BackupJobTask {
       }
       boolean isWithdrawn =
           job.failure().equals(BackupJob.CANCELLED) && !job.order().by().isEmpty();
-      if (!job.failure().isEmpty() && !isWithdrawn) {
-        BackupStatus.Failure failure =
-            new BackupStatus.Failure(
-                host.clock().instant(), job.failure(), job.order().by().isEmpty());
-        tables.changeStatus(
-            target.name(),
-            part.volume(),
-            status ->
-                status.newest() != null && status.newest().id().equals(job.id())
-                    ? status
-                    : status.failed(failure));
+      BackupStatus.Failure noted = tables.status(target.name(), part.volume()).failure();
+      boolean hasOwnReason =
+          isScheduledGroup(job)
+              && noted != null
+              && noted.at().isAfter(job.order().at())
+              && !BackupCoverage.mayRetry(noted, host.clock().instant());
+      if (!job.failure().isEmpty()
+          && !isWithdrawn
+          && !hasOwnReason
+          && isNeeded(job, part, job.order().at())) {
+        noteFailure(job, part, job.failure());
       }
       snapshots.sweepAfter(job, part.volume());
       if (part.done()

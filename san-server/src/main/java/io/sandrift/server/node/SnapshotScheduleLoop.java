@@ -9,6 +9,7 @@ import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.cache.CatalogCache;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ConsistencyGroup;
@@ -65,14 +66,20 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
   }
 
   @Override
-  public void take(List<SnapshotName> names, String schedule) {
+  public void take(List<SnapshotName> names, String schedule, Labels labels) {
     snapshots.take(
         names,
         schedule,
+        labels,
         room::require,
         volume ->
             MarkRules.requireSnapshotAllowed(
                 new SnapshotName(volume.name(), names.get(0).name()), imports.read(volume.id())));
+  }
+
+  @Override
+  public void requireReady(SnapshotName name, String schedule) {
+    snapshots.requireReady(name, schedule, room::require);
   }
 
   /** A volume that is being imported, restored or copied must not hold up the rest of its group. */

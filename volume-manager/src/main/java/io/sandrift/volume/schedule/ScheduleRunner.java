@@ -3,6 +3,7 @@ package io.sandrift.volume.schedule;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.CheckedClock;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,7 +39,10 @@ public final class ScheduleRunner {
   /** The server's operations that the runner uses; they may block. */
   public interface Actions {
     /** Takes all of the snapshots at the same instant, or none. */
-    void take(List<SnapshotName> names, String schedule);
+    void take(List<SnapshotName> names, String schedule, Labels labels);
+
+    /** Throws if this volume would make {@link #take} fail. */
+    void requireReady(SnapshotName name, String schedule);
 
     void delete(SnapshotName name);
 
@@ -54,6 +59,9 @@ public final class ScheduleRunner {
   }
 
   private static final Logger log = LoggerFactory.getLogger(ScheduleRunner.class);
+
+  /** Marks snapshots that were taken without some volumes of their group. */
+  private static final Labels INCOMPLETE = new Labels(Map.of("incomplete-group", "true"));
 
   private final Schedules schedules;
   private final VolumeCatalog catalog;
@@ -162,15 +170,33 @@ public final class ScheduleRunner {
 
   private void take(Volume volume, Schedule schedule, Instant now) {
     String name = schedule.snapshotName(now);
+    String every = schedule.every().toString();
+    BooleanSupplier isTaken =
+        () ->
+            lineages
+                .read(volume.lineage())
+                .snapshot(volume.id(), name)
+                .filter(schedule::hasTaken)
+                .isPresent();
     List<SnapshotName> names =
-        Stream.concat(Stream.of(volume), partners(volume, schedule, now))
+        Stream.concat(
+                Stream.of(volume),
+                isTaken.getAsBoolean() ? Stream.empty() : partners(volume, schedule, now))
             .map(each -> new SnapshotName(each.name(), name))
             .toList();
     try {
-      actions.take(names, schedule.every().toString());
+      // A partner that is left out reports that in its own run.
+      RuntimeException own =
+          GroupCapture.take(
+                  names,
+                  some -> actions.take(some, every, some.equals(names) ? Labels.NONE : INCOMPLETE),
+                  one -> actions.requireReady(one, every))
+              .get(names.get(0));
+      if (own != null) {
+        throw own;
+      }
     } catch (LineageException e) {
-      Optional<SnapshotPoint> there = lineages.read(volume.lineage()).snapshot(volume.id(), name);
-      if (there.filter(schedule::hasTaken).isEmpty()) {
+      if (!isTaken.getAsBoolean()) {
         throw e;
       }
     }

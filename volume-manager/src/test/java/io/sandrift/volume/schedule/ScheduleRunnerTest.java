@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.task.CheckedClock;
 import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeTransitions;
@@ -32,6 +33,8 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   private final List<VolumeId> grouped = new ArrayList<>();
   private final List<List<String>> cuts = new ArrayList<>();
   private String held = "";
+  private String offline = "";
+  private Labels lastLabels = Labels.NONE;
   private Optional<String> doubt = Optional.empty();
   private boolean isPaused;
   private Instant now;
@@ -106,6 +109,21 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
 
     assertThat(cuts)
         .containsExactlyInAnyOrder(List.of("db", "log"), List.of("daily"), List.of("other"));
+  }
+
+  @Test
+  void anOfflineVolumeFailsAloneAndTheRestOfItsGroupIsMarked() {
+    grouped.addAll(List.of(db.id(), scheduled("log", "1h"), scheduled("index", "1h")));
+    offline = "db";
+
+    runAt("09:30", "09:31");
+
+    assertThat(cuts).containsExactly(List.of("index", "log"));
+    assertThat(lastLabels.values()).containsKey("incomplete-group");
+    assertThat(schedules.all())
+        .filteredOn(its -> !its.schedules().get(0).lastError().isEmpty())
+        .map(VolumeSchedules::volume)
+        .containsExactly(db.id());
   }
 
   private VolumeId scheduled(String name, String every) {
@@ -234,7 +252,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   private void take(SnapshotName name, String schedule) {
-    take(List.of(name), schedule);
+    take(List.of(name), schedule, Labels.NONE);
   }
 
   @Override
@@ -243,11 +261,20 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   @Override
-  public void take(List<SnapshotName> names, String schedule) {
+  public void requireReady(SnapshotName name, String schedule) {
+    if (name.volume().value().equals(offline)) {
+      throw new UnavailableException("it is offline");
+    }
+  }
+
+  @Override
+  public void take(List<SnapshotName> names, String schedule, Labels labels) {
+    names.forEach(name -> requireReady(name, schedule));
     Runnable before = beforeNextCut;
     beforeNextCut = () -> {};
     before.run();
-    lineages.finish(lineages.begin(names, schedule, any -> {}), Labels.NONE);
+    lineages.finish(lineages.begin(names, schedule, any -> {}), labels);
+    lastLabels = labels;
     cuts.add(names.stream().map(name -> name.volume().value()).sorted().toList());
   }
 

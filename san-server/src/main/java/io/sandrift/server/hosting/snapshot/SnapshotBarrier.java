@@ -95,16 +95,26 @@ final class SnapshotBarrier {
     }
     require(released, "didn't hear within " + limit.toMillis() + " ms that all writes had ended");
     requireOfMaps(Primaries::stayedUntil, "partitions are changing their servers");
-    for (IoStatus flushed : all(primaries.keySet(), lineages::flush).values()) {
-      if (flushed != IoStatus.OK) {
-        throw new RetryableSnapshotException("the flush has ended with " + flushed);
-      }
-    }
+    flush();
     require(
         ask(SnapshotBarrierHandler.CONFIRM, SnapshotBarrierHandler.Numbers::new),
         "was started again meanwhile");
     // An added disk can lose power while its server keeps running.
     requireOfMaps(Primaries::keptWritesUntil, "a disk may have lost writes before the flush");
+  }
+
+  /** Throws unless the lineage's primaries answer and can flush, as a cut needs. */
+  void probe(Lineage lineage) {
+    announce(List.of(lineage));
+    flush();
+  }
+
+  private void flush() {
+    for (IoStatus flushed : all(primaries.keySet(), lineages::flush).values()) {
+      if (flushed != IoStatus.OK) {
+        throw new RetryableSnapshotException("the flush has ended with " + flushed);
+      }
+    }
   }
 
   private void requireOfMaps(BiPredicate<Primaries, PartitionMap> condition, String otherwise) {

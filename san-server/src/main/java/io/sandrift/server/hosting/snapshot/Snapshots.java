@@ -10,6 +10,7 @@ import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Precondition;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -288,6 +289,29 @@ public final class Snapshots implements AutoCloseable {
                           lineages.requirePossible(request);
                           return true;
                         })));
+  }
+
+  /**
+   * Throws if a volume is at a limit or doesn't answer, and so would make {@link #take} fail. It
+   * asks only once, and holds no writes.
+   */
+  public void requireReady(SnapshotName name, String schedule, Consumer<Volume> spaceCheck) {
+    Volume volume = volume(name);
+    spaceCheck.accept(volume);
+    VolumeId id = volume.lineage();
+    try {
+      new SnapshotBarrier(Set.of(id), hosted, rpc).probe(lineages.read(id));
+      lineages.requirePossible(CutRequest.of(List.of(name), schedule, any -> {}));
+    } catch (RetryableSnapshotException e) {
+      throw new UnavailableException(
+          "volume '%s' doesn't answer: %s; see 'sandrift cluster status'"
+              .formatted(name.volume(), e.getMessage()),
+          e);
+    } catch (LineageException e) {
+      if (e.reason() != LineageException.Reason.BUSY) {
+        throw e;
+      }
+    }
   }
 
   private static CutRequest request(
