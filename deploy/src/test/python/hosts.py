@@ -60,7 +60,9 @@ class Volume:
     def __init__(self, rng, name, copies, mode, has_snapshots=True, **more):
         self.name, self.copies = name, copies
         self.is_cached, self.has_snapshots = mode == "write-back", has_snapshots
-        self.target = create(name, 1024 * GiB, replicas=copies[0], minInSync=1, cacheMode=mode, partitions=6, **more)
+        self.target = create(
+            name, 1024 * GiB, replicas=copies[0], minInSync=1, cacheMode=mode, partitions=6, **more
+        )
         self.cells, self.zones, self.snapshots, self.unflushed = {}, [], {}, []
         self.cutting = None  # the cells of the snapshot that is being taken
         self.unanswered = set()  # snapshots that may exist or not

@@ -51,7 +51,7 @@ public interface TargetGuard {
   /** Whether a login with the credentials of an earlier one would pass the authentication now. */
   default boolean accepts(Target target, Credentials earlier) {
     Authentication needed = authentication(target, earlier.initiator());
-    return needed != null && needed.accepts(earlier);
+    return needed != null && earlier.wouldPass(needed);
   }
 
   /** The authentication required for discovery. */

@@ -426,7 +426,7 @@ public final class ServerSettings {
           "volume.replicas",
           SettingType.choice("-", "auto", "1", "2", "3"),
           "auto",
-          "Default number of replicas of a new volume; auto: 2, of which a single server's volumes get the second when a server joins.");
+          "Default number of replicas of a new volume; auto: 2, or 1 until a second server joins.");
 
   public static final Setting<String> VOLUME_CACHE_MODE =
       declare(
@@ -489,7 +489,7 @@ public final class ServerSettings {
           "replication.unsure-wait",
           SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(365)),
           Duration.ofMinutes(5),
-          "Time that a copy which lost unflushed writes waits for the other copies, before it continues from its flushed data. Also the time that a read of an unverified block waits for a missing copy, before it fails.");
+          "Time to wait for missing copies after a power cut, before a copy continues alone, or an unverified block fails.");
 
   public static final Setting<Integer> LIMIT_CONNECTIONS =
       declare(

@@ -168,6 +168,10 @@ class FreedSpaceTest {
       disk(store, A).write(0, 0, filled(UNIT, 0xaa));
       deleteWithoutClearing(store);
     }
+    // The failed sync has made the slot suspect, and such a slot is tested, not truncated.
+    try (ExtentFile suspects = files.open(directory.resolve("suspect-1024k"))) {
+      suspects.truncate(0);
+    }
     assertThat(slot(1)).isEqualTo(filled(UNIT, 0xaa));
     try (ExtentStore store = open()) {
       files.cutPower(NOTHING_MORE);

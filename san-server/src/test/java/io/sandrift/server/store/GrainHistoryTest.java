@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,6 +13,7 @@ import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
@@ -107,6 +109,8 @@ class GrainHistoryTest {
     target.close();
     target.files.setSyncFails(false);
     target.open();
+    // The store also writes to test the free slots that the failed sync may have concerned.
+    await().atMost(Duration.ofSeconds(20)).until(() -> target.store.usage().reclaiming() == 0);
     long before = target.files.writtenBytes();
 
     target.copyFrom(source, 0, 0);

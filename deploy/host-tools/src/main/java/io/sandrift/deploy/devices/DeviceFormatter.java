@@ -1,5 +1,6 @@
 package io.sandrift.deploy.devices;
 
+import io.sandrift.load.task.Daemons;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.Closeable;
@@ -17,8 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -81,7 +81,7 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
   /** Returns once all have ended, also after a failure. */
   private static void runTogether(Collection<DeviceZeroing> all, Consumer<String> progress)
       throws IOException {
-    ExecutorService threads = Executors.newCachedThreadPool();
+    Executor threads = task -> Daemons.start("zeroing", task);
     try {
       CompletableFuture.allOf(
               all.stream()
@@ -93,8 +93,6 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
         throw failure.getCause();
       }
       throw e;
-    } finally {
-      threads.shutdown();
     }
   }
 

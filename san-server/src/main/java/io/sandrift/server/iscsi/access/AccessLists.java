@@ -228,12 +228,12 @@ public final class AccessLists implements AutoCloseable {
     }
     Map<String, String> users = list.usersFor(earlier.initiator());
     if (users.isEmpty()) {
-      return usual.accepts(earlier);
+      return earlier.wouldPass(usual);
     }
     String user = earlier.user();
     String sealed = user == null ? null : users.get(user);
     Authentication needed = sealed == null ? null : chap(volume, list, Map.of(user, sealed));
-    return needed != null && needed.accepts(earlier);
+    return needed != null && earlier.wouldPass(needed);
   }
 
   /**

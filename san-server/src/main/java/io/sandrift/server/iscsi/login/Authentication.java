@@ -12,17 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Authentication {
 
-  /**
-   * Whether the credentials of an earlier login would pass this authentication. It isn't known
-   * whether the initiator checks the target's secret, so that must be unchanged too.
-   */
-  default boolean accepts(Credentials earlier) {
-    return !(this instanceof Chap needed)
-        || (needed.isProvenBy(earlier.passed(), earlier.user(), earlier.initiator())
-            && earlier.passed() instanceof Chap proven
-            && (proven.target() == null || proven.target().equals(needed.target())));
-  }
-
   /** No authentication is required. */
   record NotRequired() implements Authentication {}
 

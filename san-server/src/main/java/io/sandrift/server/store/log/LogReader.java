@@ -61,7 +61,7 @@ public final class LogReader {
     int expectedSum = header.tailSum();
     for (long at = expected; at < header.tail() + header.ringBytes(); ) {
       // Behind the end of an undamaged log, a bad sector costs nothing.
-      boolean isRead = at == expected || isDamaged ? read(at) : badSectors.attempt(readingOf(at));
+      boolean isRead = (at == expected || isDamaged) ? read(at) : badSectors.attempt(readingOf(at));
       if (isRead && batch.isIntact(header, at)) {
         isDamaged |= at != expected;
         positions.add(at);
