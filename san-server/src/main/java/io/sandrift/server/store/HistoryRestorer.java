@@ -239,7 +239,11 @@ final class HistoryRestorer {
                 .salvage(
                     records.mainExtent(unit), slot, run.offset(), found.nioBuffer(0, run.length()));
       } catch (IOException e) {
-        return unequalAfterError(slot, run, content);
+        int unread = unequalAfterError(slot, run, content);
+        if (isInSync && (unread & content.damaged()) != 0) {
+          throw e; // damage must not replace a current block that may be good
+        }
+        return unread;
       }
       int unequal = 0;
       for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {

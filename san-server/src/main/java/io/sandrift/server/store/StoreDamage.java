@@ -62,7 +62,7 @@ public final class StoreDamage {
 
   /** How many blocks a power cut has left unverified. */
   public long unverifiedBlocks() {
-    return sum(file -> file.unverified().count());
+    return store.fileOpener().unverifiedBlocks();
   }
 
   /** Whether the scrubber has yet to read regions that a power cut has left unverified. */

@@ -42,7 +42,7 @@ final class BlockInspector {
   private final ChecksummedFileOpener disk;
   private final SpanLocks locks;
   private final DamagedBlocks damage = new DamagedBlocks();
-  private final DamagedBlocks unverified = new DamagedBlocks();
+  private final DamagedBlocks unverified;
   private final AtomicLong found = new AtomicLong();
 
   BlockInspector(
@@ -56,6 +56,7 @@ final class BlockInspector {
     this.marks = marks;
     this.disk = disk;
     this.locks = locks;
+    this.unverified = disk.newUnverifiedSet();
   }
 
   DamagedBlocks damage() {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class ChecksummedFileOpener {
   private final BooleanSupplier hasSyncFailed;
   private final Consumer<IOException> onFailedSync;
   private final Runnable onUpkeep;
+  private final AtomicLong unverifiedBlocks = new AtomicLong();
   private volatile @Nullable BadSectors badSectors;
 
   /**
@@ -67,6 +69,15 @@ public final class ChecksummedFileOpener {
     this.hasLostPower = hasLostPower;
     this.areChecksumsValid = areChecksumsValid;
     this.hasFreeSpace = hasFreeSpace;
+  }
+
+  /** The unverified blocks of all its files. Takes no lock, since partial writes ask. */
+  public long unverifiedBlocks() {
+    return unverifiedBlocks.get();
+  }
+
+  DamagedBlocks newUnverifiedSet() {
+    return new DamagedBlocks(unverifiedBlocks);
   }
 
   public FileLayer layer() {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A set of blocks of one extent file. Each file has one set for its damaged blocks, and one for its
@@ -22,6 +23,18 @@ public final class DamagedBlocks {
   private long changes;
 
   private final AtomicInteger count = new AtomicInteger();
+  private final AtomicLong total;
+
+  DamagedBlocks() {
+    this(new AtomicLong());
+  }
+
+  /**
+   * @param total counts the blocks of this set together with those of other files
+   */
+  DamagedBlocks(AtomicLong total) {
+    this.total = total;
+  }
 
   /** Returns whether the state has changed. */
   synchronized boolean set(int block, boolean isDamaged) {
@@ -34,7 +47,7 @@ public final class DamagedBlocks {
       blocks.remove(block / BLOCKS_PER_REGION);
     }
     changes++;
-    count.addAndGet(isDamaged ? 1 : -1);
+    addToCount(isDamaged ? 1 : -1);
     return true;
   }
 
@@ -43,8 +56,13 @@ public final class DamagedBlocks {
     if (!found.isEmpty()) {
       blocks.put(region, found);
       changes++;
-      count.addAndGet(found.cardinality());
+      addToCount(found.cardinality());
     }
+  }
+
+  private void addToCount(int added) {
+    total.addAndGet(added);
+    count.addAndGet(added);
   }
 
   /** Takes no lock. */
