@@ -196,6 +196,20 @@ class BackupSafetyIT {
     assertThat(site.json("backup list nas log").at("/backups/0/incomplete").asBoolean()).isTrue();
   }
 
+  @Test
+  void aFailingDiskAddsNoBackupsOfDisksThatAreNotDue() throws Exception {
+    site.run("volume create cache --size 1MiB --partitions 1 --label proxmox/guest=100");
+    site.run("backup schedule cache --to nas --every 365d --keep 1");
+    site.eventually("backup status", "ago +\\d+ s ago +ok");
+    List<String> before = backupIds();
+    assertThat(BitRot.flip(files.resolve("first"), site.content("db"), 4096)).isTrue();
+
+    site.run("backup schedule db --to nas --every 365d --keep 1");
+
+    site.eventually("cluster alerts", "BackupFailed.*db");
+    assertThat(backupIds()).isEqualTo(before);
+  }
+
   private String backUp() throws IOException {
     return site.json("backup create db --to nas").path("backup").asText();
   }
