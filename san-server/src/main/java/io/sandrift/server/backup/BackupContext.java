@@ -15,15 +15,18 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
  * The components of the surrounding server on which the backup service depends.
  *
+ * @param prefixes those to which users are confined
  * @param roomCheck throws if a volume's servers are too full for a snapshot
  * @param admission gives a restored volume as many of its replicas as the cluster can hold
  * @param slowdown the hosts' latency at the busiest server, relative to light load
@@ -41,6 +44,7 @@ public record BackupContext(
     StandbyVolumes standbys,
     AccessLists access,
     ImportMarks imports,
+    Supplier<List<String>> prefixes,
     Consumer<Volume> roomCheck,
     UnaryOperator<VolumeSpec> admission,
     DoubleSupplier slowdown,

@@ -39,13 +39,13 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
    * volumes with the same target, or a single volume. The groups keep the order of their first
    * volumes. One that is too large for a job is split by name.
    */
-  static List<List<BackupCoverage>> groups(List<BackupCoverage> all) {
+  static List<List<BackupCoverage>> groups(List<BackupCoverage> all, List<String> prefixes) {
     Map<List<String>, List<BackupCoverage>> byKey =
         all.stream()
             .filter(its -> !its.schedules.isEmpty())
             .collect(
                 Collectors.groupingBy(
-                    BackupCoverage::groupKey, LinkedHashMap::new, Collectors.toList()));
+                    its -> its.groupKey(prefixes), LinkedHashMap::new, Collectors.toList()));
     List<List<BackupCoverage>> groups = new ArrayList<>();
     for (List<BackupCoverage> members : byKey.values()) {
       List<BackupCoverage> sorted =
@@ -58,10 +58,12 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
     return groups;
   }
 
-  private List<String> groupKey() {
+  private List<String> groupKey(List<String> prefixes) {
     return List.of(
         status.target(),
-        ConsistencyGroup.of(volume.labels()).map(ConsistencyGroup::label).orElse(status.volume()));
+        ConsistencyGroup.of(volume, prefixes)
+            .map(ConsistencyGroup::toString)
+            .orElse(status.volume()));
   }
 
   Stream<RetentionRule> rules() {

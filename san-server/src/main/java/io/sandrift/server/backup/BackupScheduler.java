@@ -102,7 +102,7 @@ final class BackupScheduler implements AutoCloseable {
     coverages.sort(
         Comparator.comparing(
             its -> Objects.requireNonNullElse(its.status().lastScheduled(), Instant.EPOCH)));
-    for (List<BackupCoverage> group : BackupCoverage.groups(coverages)) {
+    for (List<BackupCoverage> group : BackupCoverage.groups(coverages, host.prefixes().get())) {
       queueIfDue(BackupJob.Kind.CREATE, group, its -> its.isBackupDue(now), maxQueued);
       for (BackupCoverage one : group) {
         queueIfDue(

@@ -53,6 +53,7 @@ final class NodeBackups {
                     volumes.standbys(storage, cluster),
                     volumes.access().lists(),
                     volumes.access().imports(),
+                    volumes.access().users()::prefixes,
                     room::require,
                     spec -> admission.admitRestored(cacheMode.restored(spec)),
                     () ->

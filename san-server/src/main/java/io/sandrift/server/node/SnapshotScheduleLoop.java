@@ -4,6 +4,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
@@ -35,6 +36,7 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
   private final Snapshots snapshots;
   private final SnapshotSpaceCheck room;
   private final ImportMarks imports;
+  private final Users users;
   private final CatalogCache catalog;
   private final ScheduleRunner runner;
   private final Schedules schedules;
@@ -45,6 +47,7 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
     this.threads = new Worker("schedules", THREADS);
     this.room = room;
     this.imports = volumes.access().imports();
+    this.users = volumes.access().users();
     this.catalog = volumes.catalogCache();
     this.self = storage.self();
     this.membership = cluster.membership();
@@ -88,7 +91,7 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
     return catalog
         .volume(volume)
         .filter(its -> !its.isBeingCopied() && imports.cached(volume).isEmpty())
-        .flatMap(its -> ConsistencyGroup.of(its.labels()));
+        .flatMap(its -> ConsistencyGroup.of(its, users.prefixes()));
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BackupCoverageTest {
@@ -80,9 +81,21 @@ class BackupCoverageTest {
             labelled("f", Map.of()),
             labelled("g", Map.of()));
 
-    assertThat(BackupCoverage.groups(all))
+    assertThat(BackupCoverage.groups(all, List.of()))
         .map(group -> group.stream().map(its -> its.volume().name().value()).collect(joining()))
         .containsExactly("ac", "b", "de", "f", "g");
+  }
+
+  @Test
+  void aGroupDoesNotCrossAUsersPrefix() {
+    List<BackupCoverage> all =
+        Stream.of("east-a", "east-b", "west-a", "own")
+            .map(name -> labelled(name, Map.of("proxmox/guest", "100")))
+            .toList();
+
+    assertThat(BackupCoverage.groups(all, List.of("east-", "west-")))
+        .map(group -> group.stream().map(its -> its.volume().name().value()).collect(joining(" ")))
+        .containsExactly("east-a east-b", "west-a", "own");
   }
 
   @Test
@@ -92,7 +105,7 @@ class BackupCoverageTest {
             .mapToObj(n -> labelled("v" + n, Map.of("consistency-group", "shop")))
             .toList();
 
-    assertThat(BackupCoverage.groups(all)).map(List::size).containsExactly(64, 1);
+    assertThat(BackupCoverage.groups(all, List.of())).map(List::size).containsExactly(64, 1);
   }
 
   private static BackupCoverage labelled(String name, Map<String, String> labels) {

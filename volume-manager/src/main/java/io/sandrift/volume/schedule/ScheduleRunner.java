@@ -109,7 +109,7 @@ public final class ScheduleRunner {
   private String taskOf(VolumeSchedules timetable) {
     return actions
         .groupOf(timetable.volume())
-        .map(ConsistencyGroup::label)
+        .map(ConsistencyGroup::toString)
         .orElse(timetable.lineage().toString());
   }
 

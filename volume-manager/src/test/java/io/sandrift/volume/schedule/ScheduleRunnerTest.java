@@ -257,7 +257,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
 
   @Override
   public Optional<ConsistencyGroup> groupOf(VolumeId volume) {
-    return Optional.of(new ConsistencyGroup("guest")).filter(any -> grouped.contains(volume));
+    return Optional.of(new ConsistencyGroup("", "guest")).filter(any -> grouped.contains(volume));
   }
 
   @Override

@@ -3,12 +3,21 @@ package io.sandrift.server.admin.http;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The store of the admin API's user accounts. Safe for all threads; changes wait for ZooKeeper. */
 public interface Users {
 
   /** All users, by name. */
   List<User> list();
+
+  /** The prefixes to which users are confined. Answered from memory. */
+  default List<String> prefixes() {
+    return list().stream()
+        .flatMap(user -> Stream.ofNullable(user.scope()))
+        .map(Scope::prefix)
+        .toList();
+  }
 
   /** The user with this token. Answered from memory, so it works without ZooKeeper. */
   default Optional<User> ofToken(String token) {
