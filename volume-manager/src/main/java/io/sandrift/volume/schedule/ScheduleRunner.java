@@ -12,6 +12,11 @@ import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +77,7 @@ public final class ScheduleRunner {
    * The consistency groups and lineages that have a task. A group's snapshots are taken once, and a
    * lineage allows only one snapshot operation at a time.
    */
-  private final Set<String> busy = ConcurrentHashMap.newKeySet();
+  private final Set<Object> busy = ConcurrentHashMap.newKeySet();
 
   public ScheduleRunner(
       Schedules schedules,
@@ -89,37 +93,53 @@ public final class ScheduleRunner {
   }
 
   /**
-   * Gives the workers a task for each group or lineage in which something is due. Doesn't block.
+   * Gives the workers a task for each set of due volumes that groups or lineages connect. Doesn't
+   * block. Called by one thread at a time.
    */
   public void dispatch(Executor workers) {
     Instant now = clock.instant();
-    Map<String, List<VolumeSchedules>> due =
-        schedules.known().stream()
-            .filter(timetable -> timetable.schedules().stream().anyMatch(each -> each.isDue(now)))
-            .filter(timetable -> !actions.isPaused(timetable.volume()))
-            .collect(Collectors.groupingBy(this::taskOf));
+    Map<VolumeSchedules, List<Object>> due = new LinkedHashMap<>();
+    Map<Object, List<VolumeSchedules>> byKey = new HashMap<>();
+    schedules.known().stream()
+        .filter(timetable -> timetable.schedules().stream().anyMatch(each -> each.isDue(now)))
+        .filter(timetable -> !actions.isPaused(timetable.volume()))
+        .forEach(timetable -> due.put(timetable, keysOf(timetable)));
     due.forEach(
-        (task, timetables) -> {
-          if (busy.add(task)) {
-            workers.execute(() -> runTask(task, timetables));
+        (timetable, keys) ->
+            keys.forEach(
+                key -> byKey.computeIfAbsent(key, none -> new ArrayList<>()).add(timetable)));
+    for (List<Object> first : due.values()) {
+      Set<VolumeSchedules> task = new LinkedHashSet<>();
+      List<Object> keys = new ArrayList<>(first);
+      for (int i = 0; i < keys.size(); i++) {
+        for (VolumeSchedules each :
+            Objects.requireNonNullElse(byKey.remove(keys.get(i)), List.<VolumeSchedules>of())) {
+          if (task.add(each)) {
+            keys.addAll(Objects.requireNonNull(due.get(each)));
           }
-        });
+        }
+      }
+      if (!task.isEmpty() && Collections.disjoint(busy, keys)) {
+        busy.addAll(keys);
+        workers.execute(() -> runTask(Set.copyOf(keys), task));
+      }
+    }
   }
 
-  private String taskOf(VolumeSchedules timetable) {
-    return actions
-        .groupOf(timetable.volume())
-        .map(ConsistencyGroup::toString)
-        .orElse(timetable.lineage().toString());
+  /** The volume's lineage, and its group if it has one. */
+  private List<Object> keysOf(VolumeSchedules timetable) {
+    return Stream.<Object>concat(
+            Stream.of(timetable.lineage()), actions.groupOf(timetable.volume()).stream())
+        .toList();
   }
 
-  private void runTask(String task, List<VolumeSchedules> timetables) {
+  private void runTask(Set<Object> keys, Set<VolumeSchedules> timetables) {
     try {
       timetables.forEach(this::runVolume);
     } catch (CatalogException e) {
       log.debug("Schedules wait for ZooKeeper: {}", e.getMessage());
     } finally {
-      busy.remove(task);
+      keys.forEach(busy::remove);
     }
   }
 

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.task.CheckedClock;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.NewClone;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.partition.WithZooKeeper;
@@ -222,6 +226,27 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     runner.dispatch(tasks::add);
     runner.dispatch(tasks::add);
     assertThat(tasks).hasSize(1);
+  }
+
+  @Test
+  void aCloneSharesTheTaskOfItsLineageAlthoughItIsInAGroup() {
+    take(name("template"), "");
+    lineages.clone(
+        name("template"),
+        new NewClone(
+            VolumeSpec.of(new VolumeName("clone"), db.sizeBytes()),
+            VolumeId.random(),
+            CompanionZnodes.NONE));
+    Volume clone = catalog.find(new VolumeName("clone")).orElseThrow();
+    schedules.change(clone, all -> all.replaced(schedules.of(db).schedules()));
+    grouped.addAll(List.of(clone.id(), scheduled("log", "1h")));
+    scheduled("other", "1h");
+    awaitKnown();
+    List<Runnable> tasks = new ArrayList<>();
+
+    runner().dispatch(tasks::add);
+
+    assertThat(tasks).hasSize(2);
   }
 
   @Test
