@@ -263,7 +263,7 @@ final class CreateBackupTask implements BackupJobTask {
             sent.complete(
                 top,
                 amounts != null && target.location().needsCredentials()
-                    ? UploadCheck.bucketSample(amounts.held())
+                    ? UploadCheck.doubtedInBucket(amounts.held(), repository::list)
                     : any -> true,
                 currentLock(repository, registration.base()));
       } catch (BackupDamageException e) {

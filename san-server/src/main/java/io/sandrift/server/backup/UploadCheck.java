@@ -12,13 +12,18 @@ import io.sandrift.volume.backup.transfer.RequestWindow;
 import io.sandrift.volume.backup.transfer.TransferControl;
 import io.sandrift.volume.backup.transfer.Verification;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,52 @@ record UploadCheck(
 
   /** A bucket charges for each request, so a backup looks for about this many pieces there. */
   private static final int BUCKET_SAMPLE = 1024;
+
+  /** A bucket is listed only if it has at most this many objects, which take 32 MiB. */
+  private static final long MAX_LISTED = 1 << 21;
+
+  /**
+   * A list shows 1,000 objects for the price of about 10 lookups, but covers all volumes. With more
+   * objects than this for each piece of the backup, it would cost more than looking for each piece.
+   */
+  private static final int MAX_LISTED_PER_PIECE = 100;
+
+  /** The names of one object in 4,096 begin with this. */
+  private static final String SLICE = ObjectId.DIRECTORY + "00/000";
+
+  private static final int SLICES = 4096;
+
+  /**
+   * Selects the pieces of a backup that must be looked up in a bucket: those that a list of the
+   * bucket doesn't show, or a sample if the bucket is too large to be listed for this backup.
+   *
+   * @param list see {@link Repository#list}
+   */
+  static Predicate<ObjectId> doubtedInBucket(
+      long pieces, BiConsumer<String, Consumer<String>> list) {
+    if (pieces <= BUCKET_SAMPLE) {
+      return any -> true;
+    }
+    LongAdder estimate = new LongAdder();
+    list.accept(SLICE, name -> estimate.add(SLICES));
+    if (estimate.sum() > Math.min(MAX_LISTED, MAX_LISTED_PER_PIECE * pieces)) {
+      return bucketSample(pieces);
+    }
+    LongStream.Builder found = LongStream.builder();
+    list.accept(
+        ObjectId.DIRECTORY,
+        name ->
+            ObjectId.ofName(name)
+                .filter(object -> object.name().equals(name))
+                .ifPresent(object -> found.add(fingerprint(object))));
+    long[] listed = found.build().toArray();
+    Arrays.sort(listed);
+    return object -> Arrays.binarySearch(listed, fingerprint(object)) < 0;
+  }
+
+  private static long fingerprint(ObjectId object) {
+    return HexFormat.fromHexDigitsToLong(object.hash(), 48, 64) ^ object.generation();
+  }
 
   /** Selects a different random sample of a backup's pieces each time; all of a small backup. */
   static Predicate<ObjectId> bucketSample(long pieces) {
