@@ -8,11 +8,11 @@ import io.sandrift.volume.schedule.Interval;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -40,14 +40,8 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
    * volumes. One that is too large for a job is split by name.
    */
   static List<List<BackupCoverage>> groups(List<BackupCoverage> all, List<String> prefixes) {
-    Map<List<String>, List<BackupCoverage>> byKey =
-        all.stream()
-            .filter(its -> !its.schedules.isEmpty())
-            .collect(
-                Collectors.groupingBy(
-                    its -> its.groupKey(prefixes), LinkedHashMap::new, Collectors.toList()));
     List<List<BackupCoverage>> groups = new ArrayList<>();
-    for (List<BackupCoverage> members : byKey.values()) {
+    for (List<BackupCoverage> members : wholeGroups(all, prefixes)) {
       List<BackupCoverage> sorted =
           members.stream().sorted(Comparator.comparing(its -> its.volume.name())).toList();
       for (int from = 0; from < sorted.size(); from += Backups.MAX_VOLUMES_AT_ONCE) {
@@ -56,6 +50,31 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
       }
     }
     return groups;
+  }
+
+  /** A warning for each group that is too large for one job. */
+  static List<String> splitGroups(List<BackupCoverage> all, List<String> prefixes) {
+    return wholeGroups(all, prefixes).stream()
+        .filter(group -> group.size() > Backups.MAX_VOLUMES_AT_ONCE)
+        .map(
+            group ->
+                "the group of '%s' has %d volumes, but only %d at a time are backed up to '%s' at the same instant; divide it with the label consistency-group"
+                    .formatted(
+                        group.get(0).volume.name(),
+                        group.size(),
+                        Backups.MAX_VOLUMES_AT_ONCE,
+                        group.get(0).status.target()))
+        .toList();
+  }
+
+  private static Collection<List<BackupCoverage>> wholeGroups(
+      List<BackupCoverage> all, List<String> prefixes) {
+    return all.stream()
+        .filter(its -> !its.schedules.isEmpty())
+        .collect(
+            Collectors.groupingBy(
+                its -> its.groupKey(prefixes), LinkedHashMap::new, Collectors.toList()))
+        .values();
   }
 
   private List<String> groupKey(List<String> prefixes) {

@@ -108,6 +108,19 @@ class BackupCoverageTest {
     assertThat(BackupCoverage.groups(all, List.of())).map(List::size).containsExactly(64, 1);
   }
 
+  @Test
+  void onlyAGroupThatIsSplitGetsAWarning() {
+    List<BackupCoverage> all =
+        IntStream.range(0, 129)
+            .mapToObj(n -> labelled("v" + n, Map.of("consistency-group", "shop" + n % 2)))
+            .toList();
+
+    assertThat(BackupCoverage.splitGroups(all, List.of()))
+        .singleElement()
+        .asString()
+        .contains("'v0' has 65 volumes");
+  }
+
   private static BackupCoverage labelled(String name, Map<String, String> labels) {
     VolumeSpec spec =
         new VolumeSpec(

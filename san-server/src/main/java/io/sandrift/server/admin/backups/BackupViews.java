@@ -49,6 +49,7 @@ final class BackupViews {
 
   BackupStatusView status(Instant now) {
     BackupHealth health = backups.health();
+    List<String> warnings = health.warnings();
     return new BackupStatusView(
         backups.targets().all().stream().map(target -> target(target, null)).toList(),
         backups.schedules().stream().map(this::schedule).toList(),
@@ -58,7 +59,8 @@ final class BackupViews {
         backups.restores().standbys().stream()
             .map(standby -> standby(standby, standby.applied(), null))
             .toList(),
-        jobs(backups.jobs().stream().filter(job -> !job.hasEnded()).toList()));
+        jobs(backups.jobs().stream().filter(job -> !job.hasEnded()).toList()),
+        warnings.isEmpty() ? null : warnings);
   }
 
   static List<BackupJobView> jobs(List<BackupJob> jobs) {
