@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -143,6 +144,31 @@ class BackupSafetyIT {
   void aStandbyOfAnEarlierVersionIsClosedWithItsSource() throws Exception {
     assertPromotedStandbyRefusesTheHost(
         "access close db --disconnect", BackupSafetyIT::forgetInheritance);
+  }
+
+  @Test
+  void aStandbyOfAnEarlierVersionIsClosedWithItsSourceLongAfterTheUpgrade() throws Exception {
+    assertPromotedStandbyRefusesTheHost(
+        "access close db --disconnect",
+        second -> {
+          forgetInheritance(second);
+          awaitInheritance(second);
+        });
+  }
+
+  private static void awaitInheritance(BackupSite second) {
+    try (CuratorFramework zookeeper = second.zookeeper()) {
+      String id = second.json("volume show db").path("id").asText();
+      String path = ZnodeTree.BACKUP_STANDBYS.path() + "/" + id;
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(2))
+          .until(
+              () ->
+                  Json.read(zookeeper.getData().forPath(path), ObjectNode.class)
+                      .hasNonNull("inherited"));
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
   }
 
   private void assertPromotedStandbyRefusesTheHost(String revoke, Consumer<BackupSite> prepare)

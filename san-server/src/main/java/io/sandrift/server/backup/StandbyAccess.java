@@ -24,7 +24,9 @@ record StandbyAccess(BackupContext host, BackupTables tables) {
     List<BackupRoot.Rule> rules = RestoredAccess.inherited(newest, volume.name());
     boolean wasChanged = last == null && wasChanged(volume);
     boolean isOpen = grantsAccess && newest.access().open();
-    if (last == null && (!wasChanged || (grantsAccess && !isOpen))) {
+    // A changed list follows its source too, unless that would open what was closed here.
+    if (last == null
+        && (!wasChanged || (grantsAccess && (!isOpen || host.access().of(volume.id()).isOpen())))) {
       host.access().startInheriting(volume.id());
     }
     host.access()

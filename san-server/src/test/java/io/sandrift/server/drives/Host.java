@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.curator.framework.api.CuratorClosedException;
 
 /**
  * A simulated host that sends commands as the SCSI layer does, and checks each answer. For one
@@ -94,21 +95,28 @@ final class Host {
           }
         };
     ByteBuf data = Unpooled.wrappedBuffer(bytes);
-    switch (command.kind) {
-      case READ -> device.read(offset, data, 0, length, done);
-      case UNMAP -> device.zero(offset, length, flush);
-      case WRITE -> {
-        if (command.isDurable) {
-          device.writeDurably(offset, data, 0, length, done);
-        } else {
-          device.write(offset, data, 0, length, done);
+    try {
+      switch (command.kind) {
+        case READ -> device.read(offset, data, 0, length, done);
+        case UNMAP -> device.zero(offset, length, flush);
+        case WRITE -> {
+          if (command.isDurable) {
+            device.writeDurably(offset, data, 0, length, done);
+          } else {
+            device.write(offset, data, 0, length, done);
+          }
+        }
+        case COMPARE_AND_WRITE -> {
+          byte[] both = new byte[2 * SECTOR];
+          byte[] old = ExpectedData.bytesOf(Collections.max(before), command.first, 1);
+          ByteBuf source = Unpooled.wrappedBuffer(both).setBytes(0, old).setBytes(SECTOR, bytes);
+          device.compareAndWrite(offset, source, 0, SECTOR, (same, status) -> flush.done(status));
         }
       }
-      case COMPARE_AND_WRITE -> {
-        byte[] both = new byte[2 * SECTOR];
-        byte[] old = ExpectedData.bytesOf(Collections.max(before), command.first, 1);
-        ByteBuf source = Unpooled.wrappedBuffer(both).setBytes(0, old).setBytes(SECTOR, bytes);
-        device.compareAndWrite(offset, source, 0, SECTOR, (same, status) -> flush.done(status));
+    } catch (CuratorClosedException e) {
+      // A real process that has ended takes no command, so this one stays unanswered.
+      if (!hasEnded.getAsBoolean()) {
+        throw e;
       }
     }
 
