@@ -237,7 +237,8 @@ def two_machines():
     assert "save the new disk key" in a.run("disk rotate-key --new", 4)
     newest = a.run("disk key").split()[0]
     a.ask(f"support-bundle {tmp}/bundle")
-    records = [Path(tmp, "bundle"), *Path(tmp).glob("?/cluster/*.log"), *Path(tmp).glob("?/data/audit/*")]
+    audits = Path(tmp).glob("?/data/audit/**/*.json*")
+    records = [Path(tmp, "bundle"), *Path(tmp).glob("?/cluster/*.log"), *audits]
     text = b"".join(contents(file.read_bytes()) for file in records) + "".join(transcript).encode()
     assert not any(key.encode() in text for key in (old, new, newest)), "a key was logged"
 
