@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host or an admin whose access was ended keeps no token or pass that still works. */
 @Tag("security")
+@Tag("long")
 class EndedAccessIT {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
