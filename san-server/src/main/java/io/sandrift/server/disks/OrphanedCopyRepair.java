@@ -93,7 +93,7 @@ final class OrphanedCopyRepair {
       IoStatus status =
           BlockingReads.await(
               location.disk(),
-              then -> location.extents().repair(view, unit, offset, good, false, then::accept));
+              then -> location.extents().repair(view, unit, offset, good, null, then::accept));
       if (status != IoStatus.OK
           || location.disk().call(location.extents()::flushAndWait) != IoStatus.OK) {
         throw new StoreException("a damaged block can't be written anew");

@@ -24,6 +24,7 @@ import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LoggedWrite;
+import io.sandrift.server.store.OtherCopies;
 import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
@@ -57,7 +58,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
   private final ReplicaLoop loop;
   private final BooleanSupplier isHeldBack;
   private final BooleanSupplier isInSync;
-  private final BooleanSupplier isAnotherInSync;
+  private final OtherCopies others;
   private final Stage unlogged;
   private volatile boolean isClosed;
 
@@ -71,7 +72,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
       ReplicaLoop loop,
       BooleanSupplier isHeldBack,
       BooleanSupplier isInSync,
-      BooleanSupplier isAnotherInSync) {
+      OtherCopies others) {
     this.store = store;
     this.views = views;
     this.layout = store.layout();
@@ -81,7 +82,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
     this.loop = loop;
     this.isHeldBack = isHeldBack;
     this.isInSync = isInSync;
-    this.isAnotherInSync = isAnotherInSync;
+    this.others = others;
   }
 
   /** The range of this partition that a request covers. */
@@ -90,6 +91,10 @@ final class DiskReplicaStorage implements ReplicaStorage {
   }
 
   Range rangeOf(long unit, int offset, int length) {
+    return rangeOf(layout, unit, offset, length);
+  }
+
+  static Range rangeOf(StripeLayout layout, long unit, int offset, int length) {
     return new Range(unit / layout.partitions() * layout.unitBytes() + offset, length);
   }
 
@@ -346,7 +351,6 @@ final class DiskReplicaStorage implements ReplicaStorage {
     }
     long unit = unitAt(range.offset());
     int offset = layout.offsetInUnit(range.offset());
-    boolean hasOtherCopy = isAnotherInSync.getAsBoolean();
     submit(
         store
             .waits()
@@ -360,7 +364,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
                             unit,
                             offset,
                             good.sectors(),
-                            hasOtherCopy,
+                            others,
                             done)),
         Unpooled.EMPTY_BUFFER,
         status -> then.accept(written(status)));
@@ -410,7 +414,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
       change(
           range,
           store.waits().behindSync,
-          done -> store.extents().restoreHistory(unit, history, isMember, done),
+          done -> store.extents().restoreHistory(unit, history, isMember, others, done),
           history.asBuffer(),
           then);
     }

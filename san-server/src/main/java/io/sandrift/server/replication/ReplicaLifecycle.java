@@ -2,6 +2,7 @@ package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExclusivePartitionAccess;
+import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageMetadata;
@@ -241,17 +242,18 @@ final class ReplicaLifecycle {
       context.loop().after(WAIT_FOR_QUIET, this::resume);
       return;
     }
+    PartitionId id = new PartitionId(volume.id(), number);
+    SnapshotGate snapshots = volume.owned().snapshotGate();
     DiskReplicaStorage copy =
         new DiskReplicaStorage(
             at.storage(),
-            volume.owned().snapshotGate(),
+            snapshots,
             number,
             context.loop(),
             this::isHeldBack,
             this::isInSync,
-            this::isAnotherInSync);
-    Replica replica =
-        context.replicas().add(new PartitionId(volume.id(), number), copy, entry, at.idleSync());
+            new InSyncCopies(context, id, at.storage().layout(), snapshots, this::inSync));
+    Replica replica = context.replicas().add(id, copy, entry, at.idleSync());
     partition =
         new ReplicatedPartition(
             replica, copy, exclusive, at.storage(), context.loop(), volume::minInSync);
@@ -269,14 +271,12 @@ final class ReplicaLifecycle {
   }
 
   private boolean isInSync() {
-    ReplicatedPartition kept = partition;
-    return kept != null && kept.replica().entry().inSync().contains(context.self());
+    return inSync().contains(context.self());
   }
 
-  private boolean isAnotherInSync() {
+  private List<ServerId> inSync() {
     ReplicatedPartition kept = partition;
-    return kept != null
-        && kept.replica().entry().inSync().stream().anyMatch(each -> !each.equals(context.self()));
+    return kept == null ? List.of() : kept.replica().entry().inSync();
   }
 
   private void retired() {

@@ -132,6 +132,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         new ReplicationContext(
             self,
             loop,
+            environment,
             new Replicas(
                 self,
                 new SecureRandom().nextLong(),

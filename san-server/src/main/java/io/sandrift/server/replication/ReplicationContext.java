@@ -3,6 +3,7 @@ package io.sandrift.server.replication;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.server.replication.protocol.ReplicaEnvironment;
 import io.sandrift.server.replication.protocol.Replicas;
 import io.sandrift.volume.partition.PartitionStateWriter;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 record ReplicationContext(
     ServerId self,
     ReplicaLoop loop,
+    ReplicaEnvironment environment,
     Replicas replicas,
     PartitionStateWriter entries,
     RestoreChecks checks,

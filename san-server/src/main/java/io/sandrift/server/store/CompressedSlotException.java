@@ -4,6 +4,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,34 +46,52 @@ final class CompressedSlotException extends RuntimeException {
     }
   }
 
-  private final long slot;
-  private final transient NewBlocks newBlocks;
-  private final boolean acceptsLoss;
+  /** Decides about the blocks that a change doesn't replace, and that the disk can't read. */
+  interface Fallback {
+    Fallback REFUSE =
+        blocks -> {
+          throw new IoStatusException(IoStatus.MEDIUM_ERROR);
+        };
 
-  CompressedSlotException(long slot, NewBlocks newBlocks) {
-    this(slot, newBlocks, false);
+    /** Only for a change that can't be refused, after it has waited for the disk in vain. */
+    Fallback ABANDON = blocks -> Map.of();
+
+    /**
+     * Returns the blocks that it has found, by their offsets. The others become damaged.
+     *
+     * @throws IoStatusException to refuse the change
+     */
+    Map<Integer, ByteBuffer> find(UnreadableBlocks blocks) throws IoStatusException;
+
+    static Fallback fetchingFrom(@Nullable OtherCopies copies) {
+      return copies == null ? REFUSE : blocks -> blocks.fetchFrom(copies);
+    }
+
+    /** Gives a change this fallback, in place of {@link #REFUSE}. */
+    default Supplier<IoStatus> around(Supplier<IoStatus> change) {
+      return () -> {
+        try {
+          return change.get();
+        } catch (CompressedSlotException e) {
+          throw new CompressedSlotException(e.slot, e.newBlocks, this);
+        }
+      };
+    }
   }
 
-  private CompressedSlotException(long slot, NewBlocks newBlocks, boolean acceptsLoss) {
+  private final long slot;
+  private final transient NewBlocks newBlocks;
+  private final transient Fallback fallback;
+
+  CompressedSlotException(long slot, NewBlocks newBlocks) {
+    this(slot, newBlocks, Fallback.REFUSE);
+  }
+
+  private CompressedSlotException(long slot, NewBlocks newBlocks, Fallback fallback) {
     super("slot " + slot + " is compressed", null, false, false);
     this.slot = slot;
     this.newBlocks = newBlocks;
-    this.acceptsLoss = acceptsLoss;
-  }
-
-  /**
-   * Lets a change abandon the frames that the disk can't read, if a condition holds.
-   *
-   * @param acceptsLoss true only if another copy has those frames, or if waiting has been in vain
-   */
-  static Supplier<IoStatus> acceptingLossIf(boolean acceptsLoss, Supplier<IoStatus> change) {
-    return () -> {
-      try {
-        return change.get();
-      } catch (CompressedSlotException e) {
-        throw new CompressedSlotException(e.slot, e.newBlocks, acceptsLoss);
-      }
-    };
+    this.fallback = fallback;
   }
 
   long slot() {
@@ -83,7 +102,7 @@ final class CompressedSlotException extends RuntimeException {
     return newBlocks;
   }
 
-  boolean acceptsLoss() {
-    return acceptsLoss;
+  Fallback fallback() {
+    return fallback;
   }
 }

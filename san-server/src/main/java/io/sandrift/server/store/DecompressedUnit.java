@@ -1,15 +1,21 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.CompressedSlotException.Fallback;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.compression.Scratch;
 import io.sandrift.server.store.compression.UnitFrames;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.layer.UnitLayers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -18,9 +24,9 @@ import org.rocksdb.RocksDBException;
  * frames may be left behind, since the old slot is freed afterwards. Used once, by one thread.
  *
  * <p>A frame that doesn't match its checksum is lost, and a change carries that damage along. A
- * frame that the disk fails to read may come back. So a change is refused unless it replaces all
- * blocks of that frame that are in use, or {@linkplain CompressedSlotException#acceptingLossIf
- * accepts the loss}. Background work leaves both kinds of frames where they are.
+ * frame that the disk fails to read may come back. So the change must replace the blocks of that
+ * frame that are in use, and its {@link Fallback} decides about the rest. Background work leaves
+ * both kinds of frames where they are.
  */
 final class DecompressedUnit implements AutoCloseable {
 
@@ -31,6 +37,8 @@ final class DecompressedUnit implements AutoCloseable {
 
   /** The checksum of each lost block, and none for the others. */
   private final long[] flaws;
+
+  private final List<UnreadableBlocks> unreadable = new ArrayList<>();
 
   DecompressedUnit(UnitRecords records, long unit) {
     this.records = records;
@@ -48,7 +56,7 @@ final class DecompressedUnit implements AutoCloseable {
    * Reads the unit's main extent, under the unit's lock.
    *
    * @param change what needs the plain slot; null for background work
-   * @throws IoStatusException if a frame is missing that must not be left behind
+   * @throws IoStatusException if background work has met a lost frame
    */
   void read(long from, @Nullable CompressedSlotException change)
       throws IOException, RocksDBException {
@@ -84,26 +92,44 @@ final class DecompressedUnit implements AutoCloseable {
 
   /** The change's blocks go into the new slot at once, so that no crash leaves them damaged. */
   private void replaceUnreadable(long from, int grain, CompressedSlotException change)
-      throws IoStatusException, RocksDBException {
+      throws RocksDBException {
+    UnitLayers layers = records.layers(unit);
     int inUse =
-        records.layers(unit).patches(grain).values().stream()
+        layers.patches(grain).values().stream()
             .filter(Patch::isMainExtent)
             .mapToInt(Patch::held)
             .reduce(0, (some, more) -> some | more);
     int lost = lostBlocks(grain) & inUse;
+    Map<Integer, Long> missing = new HashMap<>();
     int start = grain * BlockMasks.GRAIN_BYTES;
     for (int at = start; at < start + BlockMasks.GRAIN_BYTES; at += BlockMasks.BYTES) {
-      if ((lost & BlockMasks.at(at)) != 0) {
-        ByteBuffer block = change.slot() == from ? change.newBlocks().at(at) : null;
-        if (block != null) {
-          bytes().put(at, block, 0, BlockMasks.BYTES);
-        } else if (change.acceptsLoss()) {
-          continue;
-        } else {
-          throw new IoStatusException(IoStatus.MEDIUM_ERROR);
-        }
+      ByteBuffer block = change.slot() == from ? change.newBlocks().at(at) : null;
+      if ((lost & BlockMasks.at(at)) == 0) {
+        flaws[at / BlockMasks.BYTES] = BlockChecksum.NONE;
+      } else if (block != null) {
+        replace(at, block);
+      } else {
+        missing.put(at, flaws[at / BlockMasks.BYTES]);
       }
-      flaws[at / BlockMasks.BYTES] = BlockChecksum.NONE;
+    }
+    if (!missing.isEmpty()) {
+      unreadable.add(new UnreadableBlocks(unit, grain, layers, missing));
+    }
+  }
+
+  private void replace(int offset, ByteBuffer block) {
+    bytes().put(offset, block, 0, BlockMasks.BYTES);
+    flaws[offset / BlockMasks.BYTES] = BlockChecksum.NONE;
+  }
+
+  /**
+   * Follows {@link #read}, without the unit's lock, since it may wait for other servers.
+   *
+   * @throws IoStatusException if a frame is missing that must not be left behind
+   */
+  void complete(Fallback fallback) throws IoStatusException {
+    for (UnreadableBlocks blocks : unreadable) {
+      fallback.find(blocks).forEach(this::replace);
     }
   }
 

@@ -1,13 +1,12 @@
 package io.sandrift.server.store;
 
-import static io.sandrift.server.store.CompressedSlotException.acceptingLossIf;
-
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
+import io.sandrift.server.store.CompressedSlotException.Fallback;
 import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
@@ -277,12 +276,9 @@ public final class LineageStore implements Stage, ExtentUsage {
     }
   }
 
-  /**
-   * @param acceptsLoss whether compressed frames that the disk can't read may be abandoned
-   */
-  IoStatus replay(LogRecord record, ByteBuffer data, boolean acceptsLoss) {
+  IoStatus replay(LogRecord record, ByteBuffer data, Fallback fallback) {
     return rewriter.decompressingFor(
-        record.unit(), acceptingLossIf(acceptsLoss, () -> io.replay(record, data.duplicate())));
+        record.unit(), fallback.around(() -> io.replay(record, data.duplicate())));
   }
 
   void writeLogged(BlockRequest request, LoggedWrite logged) {
@@ -561,16 +557,28 @@ public final class LineageStore implements Stage, ExtentUsage {
    */
   public void restoreHistory(
       long unit, HistoryPart part, boolean isInSync, IoCompletion completion) {
+    restoreHistory(unit, part, isInSync, null, completion);
+  }
+
+  /**
+   * The same for a replica.
+   *
+   * @param others supply the compressed frames that this disk can't read
+   */
+  public void restoreHistory(
+      long unit,
+      HistoryPart part,
+      boolean isInSync,
+      @Nullable OtherCopies others,
+      IoCompletion completion) {
     store.meter().wrote(part.lengthBytes());
     int grain = part.firstGrain();
     HistoryRestorer restoring;
     Set<Long> borrowed = new HashSet<>();
     Function<UnitIo.Work, IoStatus> exclusive =
         step -> {
-          // A copy that is out of sync can get its blocks again from a source without damage.
           Supplier<IoStatus> change =
-              acceptingLossIf(
-                  !isInSync && !part.isDamaged(), () -> io.exclusive(unit, "restored", step));
+              Fallback.fetchingFrom(others).around(() -> io.exclusive(unit, "restored", step));
           // An empty part brings a trim, which a copy on a full disk needs to catch up.
           return part.isEmpty()
               ? rewriter.borrowingFor(unit, change, borrowed)
@@ -638,15 +646,14 @@ public final class LineageStore implements Stage, ExtentUsage {
    * blocking. Nobody may have written them since the good sectors were read from the other copy.
    *
    * @param view gives null once the view is gone; then nothing is done
-   * @param isAnotherInSync whether another copy has all of the unit, so that compressed frames
-   *     which this disk can't read may be abandoned
+   * @param others supply the compressed frames that this disk can't read
    */
   public void repair(
       Supplier<@Nullable View> view,
       long unit,
       int offset,
       ReadableSectors good,
-      boolean isAnotherInSync,
+      @Nullable OtherCopies others,
       IoCompletion completion) {
     UnitIo.Work repair = () -> new UnitDamage(records, unit).repair(view.get(), offset, good);
     runAsync(
@@ -654,7 +661,7 @@ public final class LineageStore implements Stage, ExtentUsage {
         () ->
             rewriter.recompressingAfter(
                 unit,
-                acceptingLossIf(isAnotherInSync, () -> io.exclusive(unit, "repaired", repair))),
+                Fallback.fetchingFrom(others).around(() -> io.exclusive(unit, "repaired", repair))),
         status -> written(unit, offset, good.bytes().capacity(), status, completion));
   }
 

@@ -1,6 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.CompressedSlotException.Fallback;
 import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.log.LogReader;
@@ -50,11 +51,12 @@ enum LogReplay {
             return;
           }
           written.add(lineage);
-          BadSectors.Access redo = () -> require(lineage.replay(record, data, false));
+          BadSectors.Access redo = () -> require(lineage.replay(record, data, Fallback.REFUSE));
           if (this == QUICK) {
             redo.run();
           } else if (!badSectors.attemptUntilTimeout(redo)
-              && !badSectors.attempt(() -> require(lineage.replay(record, data, true)))) {
+              && !badSectors.attempt(
+                  () -> require(lineage.replay(record, data, Fallback.ABANDON)))) {
             requireWorkingIndex(store);
             reader.noteLostWrite();
           }

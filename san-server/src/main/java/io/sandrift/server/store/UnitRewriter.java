@@ -256,6 +256,9 @@ final class UnitRewriter {
           rewrite.unit,
           "decompressed",
           () -> {
+            if (change != null) {
+              plain.complete(change.fallback());
+            }
             rewrite.to = slots.takeMainExtent(space);
             rewrite.expect(plain.bytes());
             plain.writeTo(rewrite.to);

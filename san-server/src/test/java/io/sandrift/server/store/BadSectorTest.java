@@ -74,6 +74,18 @@ class BadSectorTest {
   }
 
   @Test
+  void aCopyInSyncKeepsAnUnreadableBlockIfTheSourceHasLostAnotherVersion() throws Exception {
+    new Disk(copy).write(0, 0, filled(4 * BLOCK, 2));
+    long ofCopy = copy.records().mainExtent(0) * UNIT + BLOCK;
+    isBad = position -> position == BLOCK || position == ofCopy;
+
+    assertThat(restore(readFirstGrain())).isEqualTo(IoStatus.MEDIUM_ERROR);
+
+    isBad = position -> false;
+    assertThat(new Disk(copy).read(0, BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 2));
+  }
+
+  @Test
   void theSourceServesTheSectorIfItCanBeReadAgain() throws Exception {
     isBad = position -> position == BLOCK;
     copyFirstGrain();
@@ -99,16 +111,26 @@ class BadSectorTest {
   }
 
   private boolean copyFirstGrain() {
-    CompletableFuture<HistoryPart> history = new CompletableFuture<>();
-    source.readHistory(0, HistoryPart.Place.startOf(0), 1, ReadSource.DISK, history::complete);
-    if (history.join() == null) {
+    HistoryPart part = readFirstGrain();
+    if (part == null) {
       return false;
     }
-    CompletableFuture<IoStatus> restored = new CompletableFuture<>();
-    copy.restoreHistory(0, history.join(), true, restored::complete);
-    assertThat(restored.join()).isEqualTo(IoStatus.OK);
-    history.join().release();
+    assertThat(restore(part)).isEqualTo(IoStatus.OK);
     return true;
+  }
+
+  private HistoryPart readFirstGrain() {
+    CompletableFuture<HistoryPart> history = new CompletableFuture<>();
+    source.readHistory(0, HistoryPart.Place.startOf(0), 1, ReadSource.DISK, history::complete);
+    return history.join();
+  }
+
+  private IoStatus restore(HistoryPart part) {
+    CompletableFuture<IoStatus> restored = new CompletableFuture<>();
+    copy.restoreHistory(0, part, true, restored::complete);
+    IoStatus status = restored.join();
+    part.release();
+    return status;
   }
 
   private void failIfBad(Path file, String method, Object[] arguments) throws IOException {

@@ -105,7 +105,7 @@ final class CompressedStore implements AutoCloseable {
 
   void repair(int offset, ReadableSectors good) {
     CompletableFuture<IoStatus> repaired = new CompletableFuture<>();
-    disk.volume.repair(() -> View.PLAIN, 0, offset, good, true, repaired::complete);
+    disk.volume.repair(() -> View.PLAIN, 0, offset, good, null, repaired::complete);
     assertThat(repaired.join()).isEqualTo(IoStatus.OK);
   }
 

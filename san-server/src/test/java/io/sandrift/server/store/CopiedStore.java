@@ -43,6 +43,13 @@ public final class CopiedStore {
     store.log().maintain();
   }
 
+  /** Compresses a stripe unit now, and returns where its new slot begins in the extent file. */
+  public static long compress(LineageStore volume, long unit) {
+    volume.rewriter().compress(List.of(unit));
+    volume.flushAndWait();
+    return volume.records().mainExtent(unit) * volume.records().unitBytes();
+  }
+
   /**
    * Copies the real files as they are now.
    *

@@ -12,7 +12,7 @@ import java.util.Comparator;
 public record LinkId(long since, long number) implements Comparable<LinkId> {
 
   /** Sorts before every real link. */
-  static final LinkId NONE = new LinkId(0, 0);
+  public static final LinkId NONE = new LinkId(0, 0);
 
   @Override
   public int compareTo(LinkId other) {
