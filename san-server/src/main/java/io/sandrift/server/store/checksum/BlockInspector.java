@@ -137,8 +137,7 @@ final class BlockInspector {
     long crc = reading.crc();
     if (sum == BlockChecksum.NONE && !BlockChecksum.passes(sum, crc)) {
       providePage(position);
-      // Where no checksum can be stored, no repair could ever make the block readable.
-      sum = checksums.hasPage(ChecksummedFile.spanAt(position)) ? BlockChecksum.LOST : sum;
+      sum = BlockChecksum.LOST;
     }
     if (BlockChecksum.isUnverified(sum)
         && !BlockChecksum.matches(sum, crc)
@@ -172,6 +171,7 @@ final class BlockInspector {
     if (rewritten != null) {
       return accept(position, rewritten);
     }
+    tryToStorePage(position); // or a restart could forget the damage
     checksums.put(blockAt(position), BlockChecksum.mismatched(sum));
     noteDamage(position, "doesn't match its checksum");
     return BlockChecksum.mismatched(sum);
@@ -283,6 +283,7 @@ final class BlockInspector {
       acceptHole(position, expected.length);
       return false;
     }
+    storePageIfSpaceIsBack(position);
     long[] read = new long[expected.length];
     if (canRead(position, scratch) && !hasDamage) {
       Arrays.setAll(read, i -> BlockChecksum.crc(scratch, i * BLOCK_BYTES));
@@ -300,6 +301,15 @@ final class BlockInspector {
       }
     }
     return true;
+  }
+
+  private void storePageIfSpaceIsBack(long position) throws IOException {
+    int page = ChecksummedFile.spanAt(position);
+    if (!checksums.isStored(page) && checksums.hasPage(page)) {
+      synchronized (locks.of(position)) {
+        providePage(position);
+      }
+    }
   }
 
   private void scrubBlock(long position, ByteBuffer scratch) throws IOException {
@@ -343,9 +353,6 @@ final class BlockInspector {
           return expected;
         }
         providePage(position);
-        if (!checksums.hasPage(ChecksummedFile.spanAt(position))) {
-          return expected;
-        }
         checksums.put(first, renewed);
       } catch (IOException e) {
         LOG.debug("the blocks at byte {} of {} keep their checksums", position, data.path(), e);
@@ -396,23 +403,34 @@ final class BlockInspector {
     }
   }
 
-  /** On a full disk the blocks stay without checksums, so that they can still be written over. */
+  /** On a full disk the page is only in memory, so that its blocks can still be used. */
   void providePage(long position) throws IOException {
-    if (!checksums.hasPage(ChecksummedFile.spanAt(position)) && disk.hasFreeSpace()) {
-      try {
-        requirePage(position);
-      } catch (IOException e) {
-        LOG.debug(
-            "the blocks at byte {} of {} get their checksums later", position, data.path(), e);
-      }
+    int page = ChecksummedFile.spanAt(position);
+    if (!checksums.isStored(page) && disk.hasFreeSpace()) {
+      tryToStorePage(position);
+    }
+    if (!checksums.hasPage(page)) {
+      checksums.addUnstoredPage(page, firstChecksumIn(page));
     }
   }
 
-  /** The same, also out of the reserve. */
+  private void tryToStorePage(long position) {
+    try {
+      requirePage(position);
+    } catch (IOException e) {
+      LOG.debug("the checksums at byte {} of {} are stored later", position, data.path(), e);
+    }
+  }
+
+  /** Stores the page, also out of the reserve. */
   void requirePage(long position) throws IOException {
     int page = ChecksummedFile.spanAt(position);
-    if (!checksums.hasPage(page)) {
-      checksums.addPage(page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
+    if (!checksums.isStored(page)) {
+      checksums.storePage(page, firstChecksumIn(page));
     }
+  }
+
+  private long firstChecksumIn(int page) throws IOException {
+    return data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE;
   }
 }

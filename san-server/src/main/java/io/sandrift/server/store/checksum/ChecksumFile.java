@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Short reads go through a {@link ChecksumCache}. The file isn't mapped into memory: Java
  * reports an unreadable page of a mapping as an error at some later point of the thread.
+ *
+ * <p>A page for which the disk has no space is kept among the {@link UnstoredPages}.
  */
 final class ChecksumFile implements Closeable {
 
@@ -46,6 +48,7 @@ final class ChecksumFile implements Closeable {
 
   private final ExtentFile file;
   private final ChecksumCache cache;
+  private final UnstoredPages unstored;
   private final Path path;
 
   /** The pages in which a read has found entries that are no checksums. */
@@ -63,7 +66,8 @@ final class ChecksumFile implements Closeable {
   /** At first true, since the last run may have left changes in the page cache. */
   private volatile boolean isChanged = true;
 
-  ChecksumFile(Path path, ExtentFile file, ChecksumCache cache) {
+  ChecksumFile(Path path, ExtentFile file, ChecksumCache cache, UnstoredPages unstored) {
+    this.unstored = unstored;
     this.cache = cache;
     this.file = file;
     this.path = path;
@@ -76,6 +80,11 @@ final class ChecksumFile implements Closeable {
 
   /** Without its page a block has no checksum, and takes none. */
   boolean hasPage(int page) throws IOException {
+    return isStored(page) || unstored.contains(key, page);
+  }
+
+  /** Whether the file has the page. */
+  boolean isStored(int page) throws IOException {
     if (stateOf(page) == UNKNOWN) {
       loadState(page);
     }
@@ -116,14 +125,29 @@ final class ChecksumFile implements Closeable {
     }
   }
 
-  /** Adds a page in which all blocks have the same checksum. */
-  void addPage(int page, long sum) throws IOException {
+  /** Adds a page in memory, in which all blocks have the same checksum. */
+  void addUnstoredPage(int page, long sum) {
+    unstored.add(key, page, pageOf(sum));
+  }
+
+  private static long[] pageOf(long sum) {
     long[] checksums = new long[BLOCKS_PER_PAGE];
     Arrays.fill(checksums, sum);
-    try {
-      write(page * BLOCKS_PER_PAGE, checksums, false);
+    return checksums;
+  }
 
+  /**
+   * Adds a page to the file.
+   *
+   * @param sum the checksum of all its blocks, unless memory has the page
+   */
+  void storePage(int page, long sum) throws IOException {
+    int first = page * BLOCKS_PER_PAGE;
+    long[] known = unstored.get(key, first, BLOCKS_PER_PAGE);
+    try {
+      write(first, known != null ? known : pageOf(sum), false);
       setState(page, PRESENT);
+      unstored.remove(key, page);
     } catch (IOException e) {
       setState(page, UNKNOWN); // a part of it may be there
       throw e;
@@ -134,6 +158,7 @@ final class ChecksumFile implements Closeable {
   void dropPages(int first, int count) throws IOException {
     boolean isPunched = file.punch((long) first * PAGE_BYTES, (long) count * PAGE_BYTES);
     for (int page = first; page < first + count; page++) {
+      unstored.remove(key, page);
       if (isPunched) {
         setState(page, HOLE);
       } else {
@@ -148,10 +173,10 @@ final class ChecksumFile implements Closeable {
 
   /** Null if it may not wait, and the file is known to need the disk. */
   long @Nullable [] get(int first, int count, boolean mayWait) throws IOException {
-    if (!hasPage(first / BLOCKS_PER_PAGE)) {
-      return new long[count];
+    if (!isStored(first / BLOCKS_PER_PAGE)) {
+      long[] known = unstored.get(key, first, count);
+      return known != null ? known : new long[count];
     }
-
     return ChecksumCache.isInOneLine(first, count)
         ? cache.get(key, first, count, from -> read(from, ChecksumCache.LINE_BLOCKS, mayWait))
         : read(first, count, mayWait);
@@ -204,10 +229,12 @@ final class ChecksumFile implements Closeable {
     return get(page * BLOCKS_PER_PAGE, BLOCKS_PER_PAGE);
   }
 
-  /** The stored value survives a process crash. */
+  /** In a stored page, the value survives a process crash. */
   void put(int first, long... checksums) throws IOException {
-    if (hasPage(first / BLOCKS_PER_PAGE)) {
+    if (isStored(first / BLOCKS_PER_PAGE)) {
       write(first, checksums, false);
+    } else {
+      unstored.put(key, first, checksums);
     }
   }
 
@@ -255,8 +282,8 @@ final class ChecksumFile implements Closeable {
   }
 
   void putDurably(int first, long... checksums) throws IOException {
-    if (!hasPage(first / BLOCKS_PER_PAGE)) {
-      addPage(first / BLOCKS_PER_PAGE, BlockChecksum.NONE);
+    if (!isStored(first / BLOCKS_PER_PAGE)) {
+      storePage(first / BLOCKS_PER_PAGE, BlockChecksum.NONE);
     }
     write(first, checksums, true);
   }

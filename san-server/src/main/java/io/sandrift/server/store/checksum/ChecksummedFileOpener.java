@@ -34,6 +34,7 @@ public final class ChecksummedFileOpener {
   private final Consumer<IOException> onFailedSync;
   private final Runnable onUpkeep;
   private final AtomicLong unverifiedBlocks = new AtomicLong();
+  private final UnstoredPages unstored = new UnstoredPages();
   private volatile @Nullable BadSectors badSectors;
 
   /**
@@ -145,7 +146,7 @@ public final class ChecksummedFileOpener {
           new ChecksummedFile(
               path,
               parts.get(0),
-              new ChecksumFile(beside(path, "sums"), parts.get(1), ChecksumCache.SHARED),
+              new ChecksumFile(beside(path, "sums"), parts.get(1), ChecksumCache.SHARED, unstored),
               new StaleChecksumMap(parts.get(2), BadSectors.beside(layer, path), onUpkeep),
               this);
       if (!isEmpty) {

@@ -368,6 +368,69 @@ class ChecksummedFileTest {
   }
 
   @Test
+  void onAFullDiskABlockWithoutASumIsUnverified() throws IOException {
+    loseSumOnAFullDisk();
+
+    assertUnverified(0);
+  }
+
+  @Test
+  void onAFullDiskAVerifiedBlockIsServedAndChecked() throws IOException {
+    loseSumOnAFullDisk();
+
+    file.replaceUnverified(0, ByteBuffer.wrap(filled(BLOCK, 2)));
+
+    assertReads(0, BLOCK, 2);
+    assertThat(path("sums")).isEmptyFile();
+    flip(0);
+    assertLost(0, BLOCK);
+  }
+
+  @Test
+  void onAFullDiskARestartForgetsNoDamage() throws IOException {
+    loseSumOnAFullDisk();
+    file.acceptUnverified(0);
+    flip(0);
+    assertLost(0, BLOCK);
+
+    open(false);
+    file.acceptUnverified(0);
+
+    assertLost(0, BLOCK);
+  }
+
+  @Test
+  void aScrubStoresTheSumsOnceTheDiskHasSpace() throws IOException {
+    loseSumOnAFullDisk();
+    file.acceptUnverified(0);
+    hasRoom = true;
+
+    file.scrub(0, ByteBuffer.allocate(BLOCK));
+
+    open(false);
+    assertReads(0, BLOCK, 1);
+  }
+
+  @Test
+  void aFullDiskKeepsOnlyTheSumsThatWereUsedLast() throws IOException {
+    loseSumOnAFullDisk();
+    file.acceptUnverified(0);
+
+    for (long span = 1; span <= UnstoredPages.MAX_PAGES; span++) {
+      file.write(ByteBuffer.wrap(filled(BLOCK, 1)), span * ChecksummedFile.SPAN_BYTES, true);
+    }
+
+    assertUnverified(0);
+  }
+
+  private void loseSumOnAFullDisk() throws IOException {
+    useRealFiles();
+    hasRoom = false;
+    write(0, BLOCK, 1);
+    open(false);
+  }
+
+  @Test
   void sumsTakeSpaceOnlyWhereDataDo() throws IOException {
     useRealFiles();
     write(0, BLOCK, 1);
