@@ -330,6 +330,7 @@ class PageCacheFaultsTest {
   @Test
   void aSlotWithASectorThatCannotBeWrittenIsNotUsedAgain() throws Exception {
     failSyncOfSecondSlot();
+    freeSecondSlot();
 
     for (int run = 0; run < 2; run++) {
       restartAndReclaim();
@@ -343,20 +344,28 @@ class PageCacheFaultsTest {
   void aSlotWhoseSyncFailedIsUsedAgainIfItsSectorsWork() throws Exception {
     failSyncOfSecondSlot();
     drive.change(EXTENTS, DriveFile::replaceBadSectors);
+    freeSecondSlot();
     restartAndReclaim();
 
     write(2 * Host.UNIT / ExpectedData.SECTOR, Host.UNIT / ExpectedData.SECTOR, true);
 
-    drive.change(EXTENTS, file -> assertThat(file.isHole(Host.UNIT / DriveFile.PAGE)).isFalse());
+    ByteBuffer page = ByteBuffer.allocate(DriveFile.PAGE);
+    try (FileLayer.ExtentFile extents = mount.open(directory.resolve(EXTENTS))) {
+      extents.read(page, Host.UNIT);
+    }
+    assertThat(ExpectedData.hasWrite(page.array())).as("the slot has the host's data").isTrue();
     assertThat(host.unreadableBlocks()).isZero();
   }
 
-  /** The slot is free afterwards. */
-  private void failSyncOfSecondSlot() throws Exception {
+  private void failSyncOfSecondSlot() {
     int unit = Host.UNIT / ExpectedData.SECTOR;
     drive.change(EXTENTS, file -> file.makeUnwritable(Host.UNIT / DriveFile.PAGE + 5));
     write(unit, unit, false);
     assertThat(host.flush()).isFalse();
+  }
+
+  private void freeSecondSlot() throws Exception {
+    int unit = Host.UNIT / ExpectedData.SECTOR;
     restartAndReclaim();
     host.run(List.of(new Command(Kind.UNMAP, unit, unit, true)));
   }
