@@ -114,19 +114,15 @@ final class HistoryRestorer {
   /** A block that is unverified at the source is unverified here, even if it wasn't written. */
   private void markUnverified() throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
-    for (HistoryPart.UnverifiedBlock markUnverified : part.doubts()) {
+    for (HistoryPart.UnverifiedBlock block : part.doubts()) {
       Patch patch =
           layers
-              .patches(BlockMasks.grainOf(markUnverified.offset()))
-              .getOrDefault(markUnverified.layer(), Patch.NONE);
-      if ((patch.held() & BlockMasks.at(markUnverified.offset())) != 0) {
+              .patches(BlockMasks.grainOf(block.offset()))
+              .getOrDefault(block.layer(), Patch.NONE);
+      if ((patch.held() & BlockMasks.at(block.offset())) != 0) {
         records
             .slots()
-            .markUnverified(
-                records.mainExtent(unit),
-                patch.slot(),
-                markUnverified.offset(),
-                markUnverified.sum());
+            .markUnverified(records.mainExtent(unit), patch.slot(), block.offset(), block.sum());
       }
     }
   }

@@ -60,7 +60,7 @@ public final class StoreDamage {
     return units(lineage, ChecksummedFile::damage, SlotPool::isDamaged);
   }
 
-  /** How many blocks a power cut has left unverified. */
+  /** How many blocks are known to be unverified. */
   public long unverifiedBlocks() {
     return store.fileOpener().unverifiedBlocks();
   }
