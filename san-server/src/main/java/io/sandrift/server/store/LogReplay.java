@@ -57,7 +57,7 @@ enum LogReplay {
           } else if (!badSectors.attemptUntilTimeout(redo)
               && !badSectors.attempt(
                   () -> require(lineage.replay(record, data, Fallback.ABANDON)))) {
-            requireWorkingIndex(store);
+            requireWorkingStore(store);
             reader.noteLostWrite();
           }
         },
@@ -78,8 +78,14 @@ enum LogReplay {
     reader.noteReplayed();
   }
 
-  /** After one failure the index refuses all writes, until it is opened again. */
-  private static void requireWorkingIndex(ExtentStore store) throws IOException {
+  /**
+   * After one failed sync the store decompresses no unit, and after one failure the index refuses
+   * all writes, until they are opened again. Neither is a bad sector.
+   */
+  private static void requireWorkingStore(ExtentStore store) throws IOException {
+    if (store.syncer().isFailed()) {
+      throw new WriteFailure();
+    }
     try {
       store.syncer().syncIndex();
     } catch (RocksDBException e) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.drives;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.block.IoStatus;
@@ -10,6 +11,7 @@ import io.sandrift.server.drives.Host.Kind;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.CopiedStore;
 import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.InterceptedFiles;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.FileLayer;
@@ -25,6 +27,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -312,6 +316,23 @@ class PageCacheFaultsTest {
   }
 
   @Test
+  void aReplayThatCannotSyncADecompressedUnitAbandonsNoWrite() throws Exception {
+    openLog();
+    write(0, BLOCK, true);
+    CopiedStore.compress(volume, 0);
+    end(Fault.POWER_CUT);
+    disk.close();
+
+    assertThatThrownBy(() -> start(PageCacheFaultsTest::failingSyncs))
+        .hasMessageContaining("can't be replayed");
+    end(Fault.KILL);
+    start();
+
+    assertThat(disk.store().log().isDamaged()).isFalse();
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
   void aResyncLeavesAnUnreadableBlockThatItsSourceHasLost() {
     drive.change(EXTENTS, file -> file.weaken(5));
     CompletableFuture<HistoryPart> read = new CompletableFuture<>();
@@ -377,10 +398,30 @@ class PageCacheFaultsTest {
     await().atMost(TIMEOUT).until(() -> disk.store().usage().reclaiming() == 0);
   }
 
+  /** Fails the first sync after each write to the extent file. */
+  private static FileLayer failingSyncs(FileLayer layer) {
+    AtomicBoolean isWritten = new AtomicBoolean();
+    return InterceptedFiles.of(
+        layer,
+        (file, method, arguments) -> {
+          if (file.endsWith(EXTENTS) && method.startsWith("write")) {
+            isWritten.set(true);
+          } else if (file.endsWith(EXTENTS)
+              && method.equals("sync")
+              && isWritten.getAndSet(false)) {
+            throw new IOException("Input/output error");
+          }
+        });
+  }
+
   private void start() throws IOException, StoreException {
+    start(layer -> layer);
+  }
+
+  private void start(UnaryOperator<FileLayer> faults) throws IOException, StoreException {
     files = new CopiedStore(Files.createDirectories(directory.resolve(String.valueOf(++runs))));
     mount = drive.mount();
-    disk = Disk.open(Disk.FIRST, files.opener(mount, true));
+    disk = Disk.open(Disk.FIRST, files.opener(faults.apply(mount), true));
     if (runs == 1) {
       disk.store().run().noteLossReported();
     }

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.StoreException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +48,9 @@ public final class CopiedStore {
   /** Compresses a stripe unit now, and returns where its new slot begins in the extent file. */
   public static long compress(LineageStore volume, long unit) {
     volume.rewriter().compress(List.of(unit));
-    volume.flushAndWait();
+    CompletableFuture<IoStatus> synced = new CompletableFuture<>();
+    volume.log().sync(synced::complete);
+    synced.join();
     return volume.records().mainExtent(unit) * volume.records().unitBytes();
   }
 
