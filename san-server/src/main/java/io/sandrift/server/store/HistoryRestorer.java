@@ -144,9 +144,17 @@ final class HistoryRestorer {
       SortedMap<LayerKey, Patch> patches = layers.patches(each.grain);
       each.layers.keySet().forEach(key -> patches.putIfAbsent(key, Patch.NONE));
       patches.keySet().removeIf(key -> !each.history.concerns(key));
+      int alike = isInSync ? blocksInSameLayers(each, patches) : 0;
+      List<Difference> inGrain = new ArrayList<>();
       for (Map.Entry<LayerKey, Patch> layer : patches.entrySet()) {
-        differences.add(compare(each, layer.getKey(), layer.getValue()));
+        int kept = alike & damagedWithoutChecksum(each.grain, each.in(layer.getKey()));
+        inGrain.add(compare(each, layer.getKey(), layer.getValue(), kept));
       }
+      if (isInSync && replacesGoodWithDamaged(inGrain, patches)) {
+        // This copy then falls out of sync, and its resync asks it for those blocks first.
+        throw new IoStatusException(IoStatus.MEDIUM_ERROR);
+      }
+      differences.addAll(inGrain);
     }
     // The layer that is written first gets a new unit's main extent, and the oldest has the most
     // blocks.
@@ -207,7 +215,53 @@ final class HistoryRestorer {
     }
   }
 
-  private Difference compare(Wanted target, LayerKey key, Patch patch) throws IOException {
+  /** The blocks that both stores have in the same layers, so that no merge has moved them. */
+  private static int blocksInSameLayers(Wanted target, Map<LayerKey, Patch> patches) {
+    int alike = BlockMasks.ALL;
+    for (Map.Entry<LayerKey, Patch> layer : patches.entrySet()) {
+      GrainHistory.Content content = target.in(layer.getKey());
+      alike &= ~(layer.getValue().held() ^ content.held());
+      alike &= ~(layer.getValue().covered() ^ content.covered());
+    }
+    return alike;
+  }
+
+  /** No copy could prove that it has these blocks, once it is out of sync. */
+  private static int damagedWithoutChecksum(int grain, GrainHistory.Content content) {
+    int blocks = 0;
+    for (BlockMasks.Run run : BlockMasks.runs(grain, content.damaged())) {
+      for (int at = run.offset(); at < run.offset() + run.length(); at += BlockMasks.BYTES) {
+        blocks |= BlockChecksum.isVoid(content.damageAt(at)) ? BlockMasks.at(at) : 0;
+      }
+    }
+    return blocks;
+  }
+
+  /** The good block may be in another layer than the damaged one that would take its place. */
+  private boolean replacesGoodWithDamaged(List<Difference> inGrain, Map<LayerKey, Patch> patches) {
+    int arriving = 0;
+    for (Difference layer : inGrain) {
+      arriving |= layer.wanted.damaged() & (layer.missing | layer.wrong);
+    }
+    for (Difference layer : inGrain) {
+      int slot = patches.getOrDefault(layer.key, Patch.NONE).slot();
+      int replaced = arriving & (layer.wrong | layer.surplus);
+      for (BlockMasks.Run run : BlockMasks.runs(layer.grain, replaced)) {
+        for (int at = run.offset(); at < run.offset() + run.length(); at += BlockMasks.BYTES) {
+          if (!records.slots().isDamaged(records.mainExtent(unit), slot, at, BlockMasks.BYTES)) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * @param kept blocks that stay as they are
+   */
+  private Difference compare(Wanted target, LayerKey key, Patch patch, int kept)
+      throws IOException {
     int grain = target.grain;
     GrainHistory.Content content = target.in(key);
     // Nothing is beneath the base: zeros there are as good as no blocks, and keep a unit plain.
@@ -216,7 +270,7 @@ final class HistoryRestorer {
     if (!isCacheTrusted) {
       wrong |= patch.held() & ~surplus & ~content.damaged();
     }
-    for (BlockMasks.Run run : BlockMasks.runs(grain, patch.held() & ~surplus)) {
+    for (BlockMasks.Run run : BlockMasks.runs(grain, patch.held() & ~surplus & ~kept)) {
       wrong |= unequalBlocks(patch.slot(), run, content);
     }
     return new Difference(

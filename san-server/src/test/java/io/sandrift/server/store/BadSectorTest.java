@@ -3,9 +3,16 @@ package io.sandrift.server.store;
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.Requests;
+import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.VolatileFiles;
+import io.sandrift.server.store.layer.Patch;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
@@ -14,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy goes past a sector that the disk can't read, and not past a disk that has failed. */
 @Tag("S11")
@@ -86,6 +96,36 @@ class BadSectorTest {
   }
 
   @Test
+  void aCopyInSyncKeepsABlockThatTheSourceHasLostWithItsChecksum() throws Exception {
+    copyFirstGrain();
+    loseBlockAndChecksum();
+
+    assertThat(copyFirstGrain()).isTrue();
+    assertThat(new Disk(copy).read(0, BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 1));
+  }
+
+  @ParameterizedTest(name = "checksum lost: {0}")
+  @ValueSource(booleans = {true, false})
+  void aCopyInSyncKeepsABlockThatTheSourceHasMergedAndLost(boolean isChecksumLost)
+      throws Exception {
+    new Disk(copy).write(0, 0, filled(4 * BLOCK, 2));
+    ByteBuf data = Unpooled.wrappedBuffer(filled(4 * BLOCK, 1));
+    assertThat(afterSnapshot(done -> Requests.write(0, 0, data, 0, 4 * BLOCK, done)))
+        .isEqualTo(IoStatus.OK);
+    isBad = position -> position == BLOCK;
+    if (isChecksumLost) {
+      loseBlockAndChecksum();
+    }
+
+    assertThat(restore(readFirstGrain())).isEqualTo(IoStatus.MEDIUM_ERROR);
+
+    ByteBuf found = Unpooled.wrappedBuffer(new byte[BLOCK]);
+    assertThat(afterSnapshot(done -> Requests.read(0, BLOCK, found, 0, BLOCK, done)))
+        .isEqualTo(IoStatus.OK);
+    assertThat(found.array()).isEqualTo(filled(BLOCK, 1));
+  }
+
+  @Test
   void theSourceServesTheSectorIfItCanBeReadAgain() throws Exception {
     isBad = position -> position == BLOCK;
     copyFirstGrain();
@@ -108,6 +148,20 @@ class BadSectorTest {
 
     assertThat(copyFirstGrain()).isFalse();
     takesWrites = true;
+  }
+
+  private void loseBlockAndChecksum() throws IOException {
+    UnitRecords records = source.records();
+    records.slots().markUnverified(records.mainExtent(0), Patch.MAIN, BLOCK, BlockChecksum.LOST);
+    isBad = position -> position == BLOCK;
+  }
+
+  private IoStatus afterSnapshot(Function<IoCompletion, BlockRequest> request) {
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    BlockRequest made = request.apply(ended::complete);
+    made.setView(CompressedStore.AFTER);
+    copy.submit(made);
+    return ended.join();
   }
 
   private boolean copyFirstGrain() {
