@@ -226,7 +226,7 @@ groups:
           runbook: docs/troubleshooting/operating.md#alerts
 
       - alert: SandriftWarningAlert
-        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|AuditForwardingFailing|AuditCopyFailing|StandbyBehind|MirrorBehind|MirrorNotReady|SnapshotLimitNear|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired|ServerStarved|DiskSlow|DiskFailing|DiskWorn|DiskHot|DiskUnencrypted|DiskKeyUnsaved|ServerSlow|SafeSpaceLow|SavingsAtRisk|ZoneAtRisk|SingleCopy|MinimumUnmet|HostNeverFlushes|InternalError|RestartNeeded|TokenExpiring|DiskRestored|CatalogRestored|SsoProviderFailing|DiskKeyOld"}) > 0
+        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|AuditForwardingFailing|AuditCopyFailing|StandbyBehind|MirrorBehind|MirrorNotReady|SnapshotLimitNear|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired|ServerStarved|DiskSlow|DiskFailing|DiskWorn|DiskHot|DiskUnencrypted|DiskKeyUnsaved|ServerSlow|SafeSpaceLow|SavingsAtRisk|ZoneAtRisk|SingleCopy|MinInSyncLow|NoSpaceForCopy|MinimumUnmet|HostNeverFlushes|InternalError|RestartNeeded|TokenExpiring|DiskRestored|CatalogRestored|SsoProviderFailing|DiskKeyOld"}) > 0
         for: 1m
         labels:
           severity: warning

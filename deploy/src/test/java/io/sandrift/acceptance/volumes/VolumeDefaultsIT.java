@@ -12,6 +12,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.ensemble.TestZooKeeper;
+import io.sandrift.server.settings.ServerSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -73,6 +74,42 @@ class VolumeDefaultsIT {
     b.start();
 
     a.eventually("volume list", "clone .* 2/2 +whole\ndb .* 2/2 +whole\nscratch .* 1/1");
+  }
+
+  @Test
+  void aSmallServerGetsOnlyTheCopiesThatFitAndTheStatusNamesTheOthers() throws Exception {
+    a.run("volume create large --size 32MiB --partitions 4");
+    a.run("volume create small --size 32MiB --partitions 4");
+    a.volume("large").write(1, 0, 24 * MIB);
+    a.volume("small").write(1, 0, 2 * MIB);
+
+    b.with(ServerSettings.STORE_CAPACITY, "16MiB").start();
+
+    a.eventually("volume list", "large .* 1/1 +single-copy\nsmall .* 2/2 +whole");
+    a.eventually("cluster alerts", "NoSpaceForCopy .* another copy of large would fill");
+  }
+
+  @Test
+  void writesContinueWhenAVolumeOutgrowsTheServerOfItsAutomaticCopy() throws Exception {
+    a.run("volume create db --size 32MiB --partitions 4");
+    b.with(ServerSettings.STORE_CAPACITY, "8MiB").start();
+    a.eventually("volume list", "db .* 2/2 +whole");
+
+    b.volume("db").write(7, 0, 32 * MIB);
+
+    a.awaitData("db", 7);
+    a.eventually("volume list", "db .* 1/2 ");
+  }
+
+  @Test
+  void aCloneCannotCancelTheSecondCopyOfItsOrigin() {
+    a.run("volume create db --size 2MiB --partitions 2");
+    a.run("volume create clone --from db");
+
+    assertThat(a.run(4, "volume replicas clone 1")).contains("volume set db --replicas 1");
+
+    a.run("volume replicas db 1");
+    a.run("volume replicas clone 1");
   }
 
   @Test

@@ -210,7 +210,7 @@ final class NodeFindings {
     findings.addAll(ofBackupsAndMirrors.get());
     findings.addAll(machine.clusterFindings());
     machine.oldDiskKeyFinding().ifPresent(findings::add);
-    copyRaiser.finding().ifPresent(findings::add);
+    findings.addAll(copyRaiser.findings());
     zones.finding().ifPresent(findings::add);
     Instant now = clock.instant();
     findings.addAll(TokenFindings.of(volumes.access().users().list(), now));

@@ -9,6 +9,7 @@ import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.ZoneQuery;
 import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.admin.volumes.CopyRaiser;
+import io.sandrift.server.admin.volumes.CopySpaceQuery;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.monitoring.metrics.Measurements;
@@ -116,7 +117,11 @@ record NodeQueries(
         admission,
         parts.add(
             new CopyRaiser(
-                volumes.catalog(), catalogCache::volumes, admission, redundancies::copiesInSync)),
+                volumes.catalog(),
+                catalogCache::volumes,
+                admission,
+                new CopySpaceQuery(catalogCache::map, usageQuery::totals, usageQuery::spaceAt),
+                redundancies::copiesInSync)),
         new SnapshotSpaceCheck(volumes.data().online(), usageQuery));
   }
 

@@ -80,11 +80,14 @@ public record RequestedCopies(int replicas, int minInSync) {
 
   /**
    * Completes a user's changes: the numbers that they name are recorded as requested, and fewer
-   * replicas lower a min-in-sync that nobody has chosen.
+   * replicas lower a min-in-sync that nobody has chosen. A repeated replica count says nothing
+   * about an undecided min-in-sync.
    */
   ObjectNode completed(JsonNode changes, LiveProperties before) {
     ObjectNode all = JsonNodeFactory.instance.objectNode();
-    if (changes.has(REPLICAS) || changes.has(MIN_IN_SYNC)) {
+    boolean staysUndecided =
+        isMinInSyncUndecided(before) && changes.path(REPLICAS).asInt() == before.replicas();
+    if (changes.has(MIN_IN_SYNC) || (changes.has(REPLICAS) && !staysUndecided)) {
       RequestedCopies now = orInferredFrom(before).overriddenBy(changes);
       all.set(FIELD, now.json());
       if (now.minInSync == 0) {
@@ -93,6 +96,18 @@ public record RequestedCopies(int replicas, int minInSync) {
     }
     changes.properties().forEach(field -> all.set(field.getKey(), field.getValue()));
     return all;
+  }
+
+  /** Whether an earlier release has left less than today's default, perhaps by nobody's choice. */
+  public boolean isMinInSyncUndecided(LiveProperties live) {
+    return !isKnown() && minInSyncFor(live.replicas()) > live.minInSync();
+  }
+
+  /** Whether this request gives up something that an earlier one has asked for. */
+  public boolean isLessThan(RequestedCopies earlier) {
+    return earlier.isKnown()
+        && (replicas < earlier.replicas
+            || minInSyncFor(replicas) < earlier.minInSyncFor(earlier.replicas));
   }
 
   /** Whether a volume with these properties has less than was requested. */
@@ -105,14 +120,15 @@ public record RequestedCopies(int replicas, int minInSync) {
    * The changes that bring a volume closer to this request, without making any write wait.
    * Min-in-sync rises only when all copies are in sync, so that a server may fail afterwards.
    *
-   * @param servers how many servers can take copies now
+   * @param maxCopies how many copies the cluster has servers and space for
    * @param copiesInSync gives the fewest that any partition has; asked only if that matters
    */
-  public Optional<ObjectNode> nextStep(LiveProperties live, int servers, IntSupplier copiesInSync) {
+  public Optional<ObjectNode> nextStep(
+      LiveProperties live, int maxCopies, IntSupplier copiesInSync) {
     if (!exceeds(live)) {
       return Optional.empty();
     }
-    int copies = Math.max(live.replicas(), Math.min(replicas, servers));
+    int copies = Math.max(live.replicas(), Math.min(replicas, maxCopies));
     int minimum = minInSyncFor(copies);
     if (minimum <= live.minInSync() || copiesInSync.getAsInt() < copies) {
       minimum = live.minInSync();

@@ -238,6 +238,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
     boolean changesCompression = !before.live().compression().equals(after.live().compression());
     if (before.live().replicas() == after.live().replicas()
         && before.live().minInSync() == after.live().minInSync()
+        && before.spec().requested().equals(after.spec().requested())
         && before.live().diskClass().equals(after.live().diskClass())
         && !changesCompression) {
       return List.of();

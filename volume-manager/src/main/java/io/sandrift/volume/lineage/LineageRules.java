@@ -1,7 +1,9 @@
 package io.sandrift.volume.lineage;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.FixedProperties;
+import io.sandrift.volume.catalog.RequestedCopies;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -217,6 +219,7 @@ public final class LineageRules {
     return VolumeProperties.read(
         asked.name(),
         VolumeProperties.write(asked)
+            .<ObjectNode>set(RequestedCopies.FIELD, parent.spec().requested().json())
             .setAll(VolumeProperties.write(parent.spec()).retain(VolumeProperties.OF_LINEAGE)));
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.RequestedCopies;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -144,6 +145,20 @@ class ClonesTest extends WithLineages {
     assertThat(catalog.list())
         .extracting(volume -> volume.live().replicas())
         .containsExactly(2, 2, 2);
+  }
+
+  @Test
+  void aConfirmedReplicaCountReachesTheClones() {
+    Volume test = cloned("test");
+    catalog.change(db.name(), JsonNodeFactory.instance.objectNode().put("replicas", 1));
+    assertThat(catalog.find(test.name()).orElseThrow().spec().requested())
+        .isEqualTo(new RequestedCopies(1, 0));
+  }
+
+  @Test
+  void aCloneRequestsTheCopiesThatItsParentDoes() {
+    catalog.change(db.name(), new RequestedCopies(3, 1).asChanges(1, 1));
+    assertThat(cloned("test").spec().requested()).isEqualTo(new RequestedCopies(3, 1));
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LiveProperties;
 import io.sandrift.volume.catalog.RequestedCopies;
@@ -143,9 +144,9 @@ public final class ReplicaAdmission {
         : "; 'sandrift server undrain' would let " + Words.listed(drained) + " count again";
   }
 
-  /** How many servers can take new copies now. */
-  int usableServers() {
-    return usable().size();
+  /** Whether every running server records the copies that an administrator confirms. */
+  boolean recordsRequests() {
+    return Feature.REQUESTED_COPIES.lackingAmong(status.members()).isEmpty();
   }
 
   /** Whether the cluster has one server, counting those that are down. */
@@ -166,7 +167,8 @@ public final class ReplicaAdmission {
     return new ReplicaLimits(servers.size());
   }
 
-  private List<ServerId> usable() {
+  /** The servers that can take new copies now. */
+  List<ServerId> usable() {
     return status.running().stream().filter(isDraining.negate()).toList();
   }
 }

@@ -218,12 +218,14 @@ public final class VolumesResource implements AdminResource {
     boolean changesDisks = !after.live().diskClass().equals(before.live().diskClass());
     boolean changesCompression =
         CompressionMode.of(after.live()) != CompressionMode.of(before.live());
+    RequestedCopies requested = after.spec().requested();
+    boolean changesRequest = !requested.equals(before.spec().requested());
+    BooleanSupplier isOldest = () -> lineageLookup.of(before).oldest().equals(before.name());
     ReplicaChange.Verdict verdict =
-        ReplicaChange.of(before.live(), after.live())
-            .judge(
-                mayChangeRelatives, () -> lineageLookup.of(before).oldest().equals(before.name()));
+        ReplicaChange.of(before.live(), after.live()).judge(mayChangeRelatives, isOldest);
     if (verdict == ReplicaChange.Verdict.REACHES_OTHERS
-        || ((changesDisks || changesCompression) && !mayChangeRelatives.getAsBoolean())) {
+        || ((changesDisks || changesCompression || changesRequest)
+            && !mayChangeRelatives.getAsBoolean())) {
       // An administrator can clone across a prefix.
       throw new Problem(
           403,
@@ -235,7 +237,8 @@ public final class VolumesResource implements AdminResource {
     if (changesDisks) {
       creations.admitDiskClass(after.spec());
     }
-    if (verdict == ReplicaChange.Verdict.WEAKENS_ORIGIN) {
+    if (verdict == ReplicaChange.Verdict.WEAKENS_ORIGIN
+        || (requested.isLessThan(before.spec().requested()) && !isOldest.getAsBoolean())) {
       throw lowerAtOldest(before, after.live());
     }
   }

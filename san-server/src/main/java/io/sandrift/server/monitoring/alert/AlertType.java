@@ -14,6 +14,8 @@ public enum AlertType {
   LINK_FAULTY("LinkFaulty", "critical", Duration.ofSeconds(5)),
   COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),
   SINGLE_COPY("SingleCopy", "warning", Duration.ofSeconds(30)),
+  MIN_IN_SYNC_LOW("MinInSyncLow", "warning", Duration.ofSeconds(30)),
+  NO_SPACE_FOR_COPY("NoSpaceForCopy", "warning", Duration.ofSeconds(30)),
   REBUILD_STALLED("RebuildStalled", "critical", Duration.ofMinutes(30)),
   DISK_FAILED("DiskFailed", "critical", Duration.ZERO),
   DISK_MISSING("DiskMissing", "critical", Duration.ZERO),

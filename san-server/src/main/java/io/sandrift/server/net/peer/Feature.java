@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  */
 public enum Feature {
   /** A block that a resync sends as unverified stays so at its receiver. */
-  UNVERIFIED_COPIES(11);
+  UNVERIFIED_COPIES(11),
+
+  /** A request that names a volume's replicas or min-in-sync is recorded as its owner's choice. */
+  REQUESTED_COPIES(11);
 
   private final int version;
 

@@ -10,20 +10,41 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.FakeServer;
 import io.sandrift.server.admin.http.FakeVolumes;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.ServerStatus.StoreSpace;
+import io.sandrift.server.admin.query.UsageQuery.Share;
+import io.sandrift.server.hosting.ServedVolumes.Requests;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.store.index.Savings;
+import io.sandrift.volume.catalog.RequestedCopies;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The copies that a volume gets at its creation, and later. */
 @Tag("S11")
 class DefaultCopiesTest {
+  private static final long MIB = 1 << 20;
   private static final VolumeName DB = new VolumeName("db");
   private static final VolumeSpec OF_EARLIER_RELEASE = VolumeSpec.of(DB, 1 << 20);
 
@@ -31,11 +52,24 @@ class DefaultCopiesTest {
   private int running = 1;
   private int down;
   private int memberLookups;
+  private boolean hasOlderServer;
+
+  /** The first server has 1000 MiB, and all data. No copy is ever completed. */
+  private final Map<String, Integer> storedMib = new HashMap<>();
+
+  private int otherServersMib = 1000;
+  private String silence = "";
+  private int usageRequests;
 
   private final ReplicaAdmission admission =
       new ReplicaAdmission(new Cluster(), this::members, any -> false, List::of, "auto");
   private final CopyRaiser raiser =
-      new CopyRaiser(catalog, catalog::list, admission, volume -> volume.live().replicas());
+      new CopyRaiser(
+          catalog,
+          catalog::list,
+          admission,
+          new CopySpaceQuery(this::map, this::usage, this::space),
+          volume -> volume.live().replicas());
 
   @AfterEach
   void close() {
@@ -65,7 +99,7 @@ class DefaultCopiesTest {
     raiser.runOnce();
 
     assertThat(copiesWith(2)).isEqualTo("1/1");
-    assertThat(raiser.finding()).isEmpty();
+    assertThat(raiser.findings()).isEmpty();
   }
 
   @Test
@@ -129,11 +163,11 @@ class DefaultCopiesTest {
     raiser.runOnce();
     down = 0;
     assertThat(copiesWith(2)).isEqualTo("1/1");
-    assertThat(raiser.finding().orElseThrow().summary()).contains("volume replicas db 2");
+    assertThat(summaryOf(AlertType.SINGLE_COPY)).contains("volume replicas db 2");
 
     catalog.change(DB, request().put("replicas", 1));
 
-    assertThat(raiser.finding()).isEmpty();
+    assertThat(raiser.findings()).isEmpty();
   }
 
   @Test
@@ -145,6 +179,147 @@ class DefaultCopiesTest {
     raiser.runOnce();
 
     assertThat(memberLookups).isEqualTo(1);
+  }
+
+  @Test
+  void aCopyThatWouldFillTheNewServerWaitsForSpaceAndTheStatusSaysSo() {
+    create(request());
+    storedMib.put("db", 88);
+    otherServersMib = 100;
+
+    assertThat(copiesWith(2)).isEqualTo("1/1");
+    assertThat(summaryOf(AlertType.NO_SPACE_FOR_COPY)).contains("85 %", "volume replicas db 1");
+
+    otherServersMib = 110;
+
+    assertThat(raiser.findings()).isEmpty();
+    assertThat(copiesWith(2)).isEqualTo("2/1");
+  }
+
+  @Test
+  void aCopyThatIsStillBeingBuiltCountsAgainstTheSpace() {
+    create(request());
+    catalog.create(
+        admission.admit(VolumeProperties.read(new VolumeName("logs"), request()), request()));
+    storedMib.putAll(Map.of("db", 60, "logs", 50));
+    otherServersMib = 100;
+
+    assertThat(copiesWith(2)).isEqualTo("1/1");
+    assertThat(copiesWith(2)).isEqualTo("1/1");
+
+    assertThat(catalog.list()).extracting(each -> each.live().replicas()).containsExactly(1, 2);
+  }
+
+  @Test
+  void aNearlyFullServersVolumeGetsACopyOnALargerOne() {
+    create(request());
+    storedMib.put("db", 950);
+    otherServersMib = 2000;
+
+    assertThat(copiesWith(2)).isEqualTo("2/1");
+  }
+
+  @Test
+  void aVolumeGetsAsManyOfItsCopiesAsFit() {
+    catalog.create(
+        VolumeProperties.change(OF_EARLIER_RELEASE, new RequestedCopies(3, 0).asChanges(1, 1)));
+    storedMib.put("db", 100);
+    otherServersMib = 100;
+
+    assertThat(copiesWith(3)).isEqualTo("2/1");
+  }
+
+  @Test
+  void noCopyIsAddedWhileTheVolumesSizeIsUnknown() {
+    create(request());
+    silence = "server-0 doesn't answer";
+
+    assertThat(copiesWith(2)).isEqualTo("1/1");
+  }
+
+  @Test
+  void noServerIsAskedForItsSpaceWhileNoVolumeCanBeRaised() {
+    create(request());
+
+    raiser.runOnce();
+
+    assertThat(raiser.findings()).isEmpty();
+    assertThat(usageRequests).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anUpgradedVolumesLowMinInSyncIsReportedUntilItIsChosen(int chosen) {
+    createAsEarlierRelease(3);
+    assertThat(copiesWith(3)).isEqualTo("3/1");
+    assertThat(summaryOf(AlertType.MIN_IN_SYNC_LOW)).contains("volume set db --min-in-sync 2");
+
+    catalog.change(DB, request().put("minInSync", chosen));
+
+    assertThat(copiesWith(3)).isEqualTo("3/" + chosen);
+    assertThat(raiser.findings()).isEmpty();
+  }
+
+  @Test
+  void aScriptThatRepeatsThreeCopiesDoesNotRaiseAnUpgradedVolumesMinInSync() {
+    createAsEarlierRelease(3);
+
+    catalog.change(DB, request().put("replicas", 3));
+
+    assertThat(copiesWith(3)).isEqualTo("3/1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "3, true", "2, false"})
+  void anUpgradeAsksNothingBeforeItsEndNorAboutTwoCopies(int replicas, boolean isInProgress) {
+    createAsEarlierRelease(replicas);
+    running = 3;
+    hasOlderServer = isInProgress;
+
+    assertThat(raiser.findings()).isEmpty();
+  }
+
+  private void createAsEarlierRelease(int replicas) {
+    catalog.create(VolumeProperties.read(DB, request().put("replicas", replicas)));
+  }
+
+  private String summaryOf(AlertType type) {
+    List<Finding> findings = raiser.findings();
+    assertThat(findings).extracting(Finding::type).containsExactly(type);
+    return findings.get(0).summary();
+  }
+
+  private Optional<PackedMap> map(VolumeId lineage) {
+    return Optional.of(
+        PackedMap.of(
+            new PartitionMap(
+                lineage, 0, Collections.nCopies(4, PartitionState.first(servers(1))))));
+  }
+
+  private Map<VolumeId, Share> usage(Collection<VolumeId> lineages) {
+    usageRequests++;
+    return catalog.list().stream()
+        .filter(volume -> lineages.contains(volume.lineage()))
+        .collect(
+            Collectors.toMap(
+                Volume::lineage,
+                volume ->
+                    new Share(
+                        MIB * storedMib.getOrDefault(volume.name().value(), 0),
+                        0,
+                        Savings.NONE,
+                        0,
+                        Requests.NONE,
+                        true,
+                        silence)));
+  }
+
+  private Map<ServerId, StoreSpace> space(Collection<ServerId> servers) {
+    Map<ServerId, StoreSpace> space = new HashMap<>();
+    servers.forEach(server -> space.put(server, new StoreSpace(MIB * otherServersMib, 0)));
+    int used = storedMib.values().stream().mapToInt(Integer::intValue).sum();
+    space.put(servers(1).get(0), new StoreSpace(MIB * 1000, MIB * used));
+    return space;
   }
 
   private Set<ServerId> members() {
@@ -194,7 +369,7 @@ class DefaultCopiesTest {
 
     @Override
     public List<Member> members() {
-      return self.members();
+      return hasOlderServer ? List.of(self.self()) : List.of();
     }
 
     @Override
