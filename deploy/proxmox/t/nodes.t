@@ -210,6 +210,20 @@ subtest "a task that has copied a container's disk is ended if writes have faile
     deactivate('a', $disk);
 };
 
+subtest "a container's failed move says how to return to the source" => sub {
+    local $0 = 'task UPID:a:000004D2:0001E240:677F0000:move_volume:264:root@pam:';
+    my $config = "lock: disk\nmp0: %s,mp=/srv,size=1M\nrootfs: local:vm-264-disk-7,size=1M\n";
+    node('a')->save('/etc/pve/lxc/264.conf', sprintf $config, 'local:vm-264-disk-8');
+    my $disk = allocate_copy(264);
+    my $device = activate('a', $disk)->{device};
+    node('a')->save('/etc/pve/lxc/264.conf', sprintf $config, "san:$disk");
+    node('a')->log_in_kernel("Buffer I/O error on dev $device, logical block 0, lost async page write");
+    refused sub { deactivate('a', $disk) }, qr/pct\ unlock\ 264/x, 'it names the commands';
+    like delete node('a')->{ended}, qr{back\ to\ 'mp0:\ local:vm-264-disk-8,mp=/srv,size=1M'}x,
+        'it quotes the former line';
+    deactivate('a', $disk);
+};
+
 subtest "a copy isn't blamed for the errors of reads or of other disks" => sub {
     my $disk = allocate_copy(262);
     my $device = activate('a', $disk)->{device};

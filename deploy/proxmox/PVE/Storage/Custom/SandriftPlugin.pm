@@ -245,6 +245,7 @@ sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
     $name ||= $class->find_free_diskname($storeid, $scfg, $vmid);
     my $host = $class->host;
     $class->_require_space($storeid, $scfg, $kib * 1024) if $host->is_moving_container;
+    my $config = $host->is_moving_container && $host->text(_container_file($vmid));
     my $log = $host->is_task && PVE::Storage::Custom::Sandrift::KernelLog->new($host);
     $class->_catalog($storeid, $scfg)->create(
         $class->_new_name($name, $vmid), $kib * 1024,
@@ -255,7 +256,7 @@ sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
         $scfg->{'sandrift-compression'} ? (compression => $scfg->{'sandrift-compression'}) : (),
         multipath => $scfg->{'sandrift-multipath'} ? JSON::true : JSON::false,
     );
-    $new_disks{"$storeid:$name"} = { pid => $$, log => $log } if $log;
+    $new_disks{"$storeid:$name"} = { pid => $$, log => $log, vmid => $vmid, config => $config } if $log;
     return $name;
 }
 
@@ -336,9 +337,10 @@ sub deactivate_volume ($class, $storeid, $scfg, $volname, $snapname = undef, @) 
 
     # This is Proxmox's only call after it has copied a container's disk. It would take an error for a
     # warning, and then delete the source.
+    my $new = $new_disks{"$storeid:$name"};
     if (my $failure = !$snapname && _failure_of_new_disk($storeid, $name, $activation)) {
-        my $why = "the copy is incomplete, and its source is kept: $failure. Don't use $storeid:$name;"
-            . ' /usr/share/doc/sandrift-proxmox/proxmox.md says how to return to the source';
+        my $why = "the copy is incomplete, and its source is kept: $failure. "
+            . $class->_way_back($new, "$storeid:$name");
         $class->host->end_task($why);
         die "$why\n";
     }
@@ -537,6 +539,20 @@ sub _failure_of_new_disk ($storeid, $name, $activation) {
     return if !$new || $new->{pid} != $$ || !$activation->is_active_without_guest;
     return if eval { $activation->require_written($new->{log}); 1 };
     return $@ =~ s/\n\z//xr;
+}
+
+# Proxmox has written the copy into the container's configuration, and with --delete no longer names the source.
+sub _way_back ($class, $new, $copy) {
+    my $file = _container_file($new->{vmid});
+    my ($key) = $class->host->text($file) =~ /^(\w+):\ \Q$copy\E(?:,|$)/mx;
+    my ($line) = $key ? ($new->{config} || q{}) =~ /^($key:.*)$/mx : ();
+    return "Don't use $copy; remove it with 'pvesm free $copy'" if !$line;
+    return "To return to the source, change the line '$key' of $file back to '$line',"
+        . " and run 'pct unlock $new->{vmid}' and 'pvesm free $copy'";
+}
+
+sub _container_file ($vmid) {
+    return "/etc/pve/lxc/$vmid.conf";
 }
 
 # Returns the cluster's id, if the settings and the token work.
