@@ -187,6 +187,7 @@ public final class Sandrift {
         .addSubcommand(new ServerListCommand())
         .addSubcommand(MachineCommands.restart(environment))
         .addSubcommand(new ServerMayStopCommand())
+        .addSubcommand(MachineCommands.awaitShutdown(environment))
         .addSubcommand(new ServerDrainCommand())
         .addSubcommand(new ServerUndrainCommand())
         .addSubcommand(new ServerMaintenanceCommand())

@@ -76,6 +76,15 @@ class ProxmoxPluginIT {
   }
 
   @Test
+  void aNodeWaitsForOtherNodesGuestsBetweenItsOwnGuestsAndItsServer() throws Exception {
+    assertThat(Files.readString(Path.of("src/dist/systemd/sandrift-server.service")))
+        .containsPattern("(?m)^Wants=.* sandrift-shutdown.service");
+    assertThat(Files.readString(Path.of("src/dist/systemd/sandrift-shutdown.service")))
+        .containsPattern("(?m)^After=.* sandrift-server.service")
+        .contains("Before=pve-guests.service", "ExecStop=sandrift server await-shutdown");
+  }
+
+  @Test
   void thePackageHoldsEveryModuleAndNeedsNoJava() throws Exception {
     Program.DPKG.require();
     Tool.run(TIMEOUT, "proxmox/build-package", directory.toString()).expectSuccess();

@@ -26,6 +26,10 @@ public final class MachineCommands {
     return new CommandLine(new RestartCommand(environment));
   }
 
+  public static CommandLine awaitShutdown(Map<String, String> environment) {
+    return new CommandLine(new AwaitShutdownCommand(environment));
+  }
+
   public static CommandLine zookeeper(Map<String, String> environment) {
     return new CommandLine(new ZooKeeperCommand(environment));
   }

@@ -45,9 +45,12 @@ final class RestartLock {
    * another machine's restart may remove an obstacle.
    */
   void acquire(Supplier<List<String>> obstacles) {
-    await(
-        "nothing was restarted",
-        () -> zookeeper == null ? obstacles.get() : lockUnless(zookeeper, obstacles));
+    await("nothing was restarted", () -> tryAcquire(obstacles));
+  }
+
+  /** One attempt. Returns the obstacles, and holds the lock only if there are none. */
+  List<String> tryAcquire(Supplier<List<String>> obstacles) {
+    return zookeeper == null ? obstacles.get() : lockUnless(zookeeper, obstacles);
   }
 
   private static List<String> lockUnless(

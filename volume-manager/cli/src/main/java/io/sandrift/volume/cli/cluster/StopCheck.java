@@ -128,7 +128,7 @@ public record StopCheck(
   }
 
   /** All reasons not to switch the machine off. */
-  List<String> reasons() {
+  public List<String> reasons() {
     return Stream.of(
             obstacles.stream(),
             costs.stream(),
