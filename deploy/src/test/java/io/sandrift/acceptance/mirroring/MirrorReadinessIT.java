@@ -222,6 +222,25 @@ class MirrorReadinessIT extends PairedSitesFixture {
   }
 
   @Test
+  void aPromotedSitesOwnVolumeWithTheLabelJoinsOnlyWhenItIsAdded() throws Exception {
+    west.run("volume create payroll --size 4MiB --label tier=iron");
+    east.run("volume create store --size 4MiB --label tier=iron");
+    east.run("mirror create iron --label tier=iron --to west");
+    east.run("mirror demote iron");
+
+    west.run("mirror promote iron");
+
+    east.run("mirror sync iron");
+    assertThat(east.run("volume list")).doesNotContain("payroll");
+    assertThat(PairedSites.awaitCause(west, "iron", "incomplete"))
+        .contains("'sandrift mirror set iron --add payroll'");
+
+    west.run("mirror set iron --add payroll");
+
+    east.eventually("mirror status", "iron +standby +active +ok .* payroll");
+  }
+
+  @Test
   void twoMirrorsWithOneLabelAreToldToEndOne() throws Exception {
     east.run("volume create shared --size 4MiB --label tier=lead");
     east.run("mirror create lead1 --label tier=lead --to west");

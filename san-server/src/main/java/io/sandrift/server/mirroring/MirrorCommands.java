@@ -21,6 +21,7 @@ import io.sandrift.server.mirroring.state.SiteRole;
 import io.sandrift.server.mirroring.transfer.Round;
 import io.sandrift.server.mirroring.transfer.Verifier;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
@@ -103,7 +104,9 @@ public final class MirrorCommands {
     if (intervalSeconds.isPresent() || volumes.isPresent()) {
       require(seen, MirrorRole.ACTIVE, "changed");
     }
-    if (volumes.isPresent() && !seen.settings().label().isEmpty()) {
+    if (volumes.isPresent()
+        && !seen.settings().label().isEmpty()
+        && !onlyAddsForeign(seen, volumes.get())) {
       throw MirrorException.invalid(
           "mirror '%s' has the volumes with the label %s; change their labels instead",
           name, seen.settings().label());
@@ -133,6 +136,13 @@ public final class MirrorCommands {
                       });
           return volumes.map(wanted -> source.withVolumes(changed, wanted)).orElse(changed);
         });
+  }
+
+  private boolean onlyAddsForeign(Mirror mirror, List<Volume> wanted) {
+    List<VolumeId> ids = wanted.stream().map(Volume::id).toList();
+    List<VolumeId> members = source.choice(mirror).volumes().stream().map(Volume::id).toList();
+    List<VolumeId> added = ids.stream().filter(id -> !members.contains(id)).toList();
+    return ids.containsAll(members) && !added.isEmpty() && mirror.foreign().containsAll(added);
   }
 
   /**

@@ -286,7 +286,10 @@ public final class RoleChanges {
     Mirror opened =
         records.change(
             mirror,
-            now -> now.requireGenerationOf(mirror).in(MirrorRules.opened(now.site()), site.now()));
+            now ->
+                new SourceVolumes(site, records)
+                    .withForeignVolumes(now.requireGenerationOf(mirror))
+                    .in(MirrorRules.opened(now.site()), site.now()));
     site.standbys().announceOpening();
     return opened;
   }

@@ -131,8 +131,11 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
                     "belongs to mirror '%s', and a volume can have only one; %s"
                         .formatted(other.name(), separation(mirror, other, volume)))
             .orElse(
-                "joins only when it is complete; at %s, see 'sandrift volume show %s'"
-                    .formatted(name, volume.name()));
+                mirror.foreign().contains(volume.id())
+                    ? "had it before %1$s was promoted, and isn't mirrored; at %1$s, add it with 'sandrift mirror set %2$s --add %3$s', or run 'sandrift volume label %3$s %4$s-'"
+                        .formatted(name, mirror.name(), volume.name(), labelKey(mirror))
+                    : "joins only when it is complete; at %s, see 'sandrift volume show %s'"
+                        .formatted(name, volume.name()));
     return Cause.INCOMPLETE.problem(
         "volume '%s' has the mirror's label, but %s".formatted(volume.name(), reason));
   }

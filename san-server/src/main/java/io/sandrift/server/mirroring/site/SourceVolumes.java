@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,6 +29,9 @@ import java.util.stream.Stream;
 
 /** Chooses the volumes of an active mirror, and takes its recovery points. */
 public record SourceVolumes(Site site, MirrorRecords records) {
+
+  /** More would make the record too large. */
+  private static final int MAX_FOREIGN = 4096;
 
   /** The mirror with the volumes that are {@linkplain #choice chosen} now. */
   public Mirror withCurrentVolumes(Mirror mirror) {
@@ -42,6 +46,24 @@ public record SourceVolumes(Site site, MirrorRecords records) {
             .limit(Mirror.MAX_VOLUMES)
             .toList();
     return withVolumes(mirror, choice(mirror).volumes()).change(draft -> draft.trashed = trashed);
+  }
+
+  /**
+   * The mirror as this site is promoted. The other site has chosen its label, so the volumes that
+   * have that label here by chance must not be copied there, nor closed by the next demotion.
+   */
+  public Mirror withForeignVolumes(Mirror mirror) {
+    if (mirror.settings().label().isEmpty()) {
+      return mirror;
+    }
+    Set<VolumeId> members = mirror.allVolumes().map(MirroredVolume::id).collect(Collectors.toSet());
+    List<VolumeId> foreign =
+        labelled(mirror).stream()
+            .map(Volume::id)
+            .filter(id -> !members.contains(id))
+            .limit(MAX_FOREIGN)
+            .toList();
+    return mirror.change(draft -> draft.foreign = foreign);
   }
 
   /**
@@ -98,6 +120,7 @@ public record SourceVolumes(Site site, MirrorRecords records) {
   private boolean canBeIn(Mirror mirror, Volume volume) {
     return mirror.volumes().stream().anyMatch(member -> member.id().equals(volume.id()))
         || (records.having(volume).isEmpty()
+            && !mirror.foreign().contains(volume.id())
             && !volume.isBeingCopied()
             && site.imports().cached(volume.id()).isEmpty());
   }
@@ -142,6 +165,7 @@ public record SourceVolumes(Site site, MirrorRecords records) {
     return mirror.change(
         draft -> {
           draft.volumes = volumes;
+          draft.foreign = mirror.foreign().stream().filter(id -> !ids.contains(id)).toList();
           draft.trashed =
               mirror.trashed().stream().filter(member -> !ids.contains(member.id())).toList();
         });

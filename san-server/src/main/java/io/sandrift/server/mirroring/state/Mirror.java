@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *     have left. They stay closed in every role
  * @param trashed at the active site, the named volumes that are in the trash. They join again if
  *     they are restored
+ * @param foreign at the active site, its own volumes that had the mirror's label when it was
+ *     promoted. They join only if an administrator adds them
  * @param points the points that may serve as a base, oldest first
  * @param formerPoints the names of the last points that have left {@code points}
  * @param kept further points that a standby keeps against mistakes, oldest first
@@ -53,6 +55,7 @@ public record Mirror(
     List<MirroredVolume> volumes,
     List<MirroredVolume> inactive,
     List<MirroredVolume> trashed,
+    List<VolumeId> foreign,
     List<RecoveryPoint> points,
     List<String> formerPoints,
     List<KeptPoint> kept,
@@ -83,6 +86,7 @@ public record Mirror(
     public List<MirroredVolume> volumes;
     public List<MirroredVolume> inactive;
     public List<MirroredVolume> trashed;
+    public List<VolumeId> foreign;
     public List<RecoveryPoint> points;
     public List<KeptPoint> kept;
     public Retention retention;
@@ -105,6 +109,7 @@ public record Mirror(
       volumes = mirror.volumes;
       inactive = mirror.inactive;
       trashed = mirror.trashed;
+      foreign = mirror.foreign;
       points = mirror.points;
       kept = mirror.kept;
       retention = mirror.retention;
@@ -183,6 +188,8 @@ public record Mirror(
     trashed = List.copyOf(Objects.requireNonNullElse(trashed, List.of()));
     formerPoints = List.copyOf(Objects.requireNonNullElse(formerPoints, List.of()));
     retention = Objects.requireNonNullElse(retention, Retention.DEFAULT);
+    // The records of 0.8 lack this.
+    foreign = List.copyOf(Objects.requireNonNullElse(foreign, List.of()));
   }
 
   /** A mirror without volumes. Its generation is above any that a deleted namesake had. */
@@ -196,6 +203,7 @@ public record Mirror(
         site,
         now.toEpochMilli(),
         now,
+        List.of(),
         List.of(),
         List.of(),
         List.of(),
@@ -229,6 +237,7 @@ public record Mirror(
         draft.volumes,
         draft.inactive,
         draft.trashed,
+        draft.foreign,
         draft.points,
         PointRules.former(formerPoints, points, draft.points),
         draft.kept,
@@ -263,6 +272,7 @@ public record Mirror(
           if (next.is(MirrorRole.STANDBY)) {
             draft.syncedAt = next.hasHandedOver() ? now : null;
             draft.trashed = List.of();
+            draft.foreign = List.of();
             draft.appliedPoint = "";
           }
           if (next.is(MirrorRole.STANDBY) && !next.hasHandedOver()) {
