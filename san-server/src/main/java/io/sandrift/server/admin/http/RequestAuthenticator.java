@@ -62,18 +62,6 @@ public final class RequestAuthenticator {
    * @param asksForToken whether a loopback address asks for tokens too; others always do
    * @param firstToken a bootstrap token with the admin role, from the settings; it works before any
    *     user exists
-   */
-  public RequestAuthenticator(
-      InetAddress listening,
-      boolean asksForToken,
-      Users users,
-      SignInTokens signIns,
-      @Nullable String firstToken,
-      InstantSource clock) {
-    this(listening, asksForToken, users, signIns, firstToken, null, clock);
-  }
-
-  /**
    * @param localToken the file that holds {@code firstToken}, if the server has made that itself
    */
   public RequestAuthenticator(

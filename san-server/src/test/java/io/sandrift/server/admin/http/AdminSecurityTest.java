@@ -96,7 +96,8 @@ class AdminSecurityTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            new RequestAuthenticator(loopback, true, users, SignInTokens.NONE, FIRST, () -> now),
+            new RequestAuthenticator(
+                loopback, true, users, SignInTokens.NONE, FIRST, null, () -> now),
             new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
             RequestLimits.DEFAULTS,
             List.of(new Thing(), new UsersResource(users, () -> now)));
@@ -346,7 +347,13 @@ class AdminSecurityTest {
                 new InetSocketAddress(loopback, 0),
                 null,
                 new RequestAuthenticator(
-                    loopback, false, users, SignInTokens.NONE, null, InstantSource.fixed(NOW)),
+                    loopback,
+                    false,
+                    users,
+                    SignInTokens.NONE,
+                    null,
+                    null,
+                    InstantSource.fixed(NOW)),
                 new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
                 RequestLimits.DEFAULTS,
                 List.of(new Thing()));

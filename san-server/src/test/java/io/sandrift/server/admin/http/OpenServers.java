@@ -55,6 +55,6 @@ final class OpenServers {
 
   static RequestAuthenticator authenticator(InetAddress listening) {
     return new RequestAuthenticator(
-        listening, false, NO_USERS, SignInTokens.NONE, null, InstantSource.system());
+        listening, false, NO_USERS, SignInTokens.NONE, null, null, InstantSource.system());
   }
 }

@@ -54,7 +54,7 @@ class RouteRuleTest {
             new InetSocketAddress(loopback, 0),
             null,
             new RequestAuthenticator(
-                loopback, true, users, SignInTokens.NONE, null, InstantSource.system()),
+                loopback, true, users, SignInTokens.NONE, null, null, InstantSource.system()),
             new MutationHandler(entry -> {}, "alpha", InstantSource.system()),
             RequestLimits.DEFAULTS,
             List.of(new Ruled()));

@@ -96,7 +96,7 @@ final class SsoServer implements AutoCloseable {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            new RequestAuthenticator(loopback, true, users, sso.tokens(), ROOT, clock),
+            new RequestAuthenticator(loopback, true, users, sso.tokens(), ROOT, null, clock),
             audit,
             "alpha",
             RequestLimits.DEFAULTS,
