@@ -244,9 +244,11 @@ class DevicesIT {
     putPlaintext();
     machine.fails = command -> !makesHoles && command.contains("--punch-hole");
 
-    format(new DevicePlan(overwrite(), Map.of(), List.of()), Optional.of(KEY));
+    List<Device> overwritten = overwrite();
 
+    // Checked first, because mkfs discards a loop device, which a hard disk ignores.
     assertThat(plaintext()).containsOnly(0);
+    format(new DevicePlan(overwritten, Map.of(), List.of()), Optional.of(KEY));
   }
 
   @Test
@@ -267,6 +269,7 @@ class DevicesIT {
     machine.fails = command -> command.contains("--punch-hole") || command.contains("--zeroout");
 
     assertThat(overwrite()).hasSize(1);
+    assertThat(plaintext()).containsOnly(0);
   }
 
   @Test
