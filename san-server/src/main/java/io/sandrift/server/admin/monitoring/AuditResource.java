@@ -119,12 +119,15 @@ public final class AuditResource implements AdminResource {
                     GatheredReplies.read(
                         AuditJson.described(entry, titles::of), AuditEntryView.class))
             .toList();
+    // A full result ends at its oldest entry, so earlier gaps don't matter.
+    Instant since =
+        entries.size() >= query.limit() ? entries.get(entries.size() - 1).at() : query.since();
     AuditCoverage coverage =
         AuditCoverage.of(
-                absent(query, gathered),
+                absent(query, since, gathered),
                 found.stream().flatMap(each -> each.copies().stream()).toList())
             .withReplaced(
-                replaced(query, entries),
+                needsEveryLog(query) ? replacedLogs.since(since) : List.of(),
                 found.stream().flatMap(each -> Stream.ofNullable(each.completeLogs())).toList());
     exchange.answer(new AuditView(entries, coverage.missing(), coverage.copies()));
   }
@@ -135,12 +138,13 @@ public final class AuditResource implements AdminResource {
         : GatheredReplies.read(reply, Found.class);
   }
 
-  private Map<MissingServer, Instant> absent(AuditQuery query, GatheredReplies gathered) {
+  private Map<MissingServer, Instant> absent(
+      AuditQuery query, Instant since, GatheredReplies gathered) {
     Map<MissingServer, Instant> absent = new LinkedHashMap<>();
     gathered.missingServers().forEach(server -> absent.put(server, clock.instant()));
     if (needsEveryLog(query)) {
       goneSince
-          .apply(query.since())
+          .apply(since)
           .forEach(
               (server, left) ->
                   absent.put(
@@ -152,14 +156,6 @@ public final class AuditResource implements AdminResource {
                       left));
     }
     return absent;
-  }
-
-  /** The replaced logs that could have had an entry of this result. */
-  private List<ReplacedLogs.Replaced> replaced(AuditQuery query, List<AuditEntryView> entries) {
-    boolean isFull = entries.size() >= query.limit();
-    return needsEveryLog(query)
-        ? replacedLogs.since(isFull ? entries.get(entries.size() - 1).at() : query.since())
-        : List.of();
   }
 
   /** Every server records the entries of the other kinds. */

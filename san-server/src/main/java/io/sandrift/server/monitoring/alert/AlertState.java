@@ -35,7 +35,10 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   /** How many events a returning server can catch up on, besides those of the last change. */
   static final int EVENTS_KEPT = 100;
 
-  private static final Duration FORGOTTEN_AFTER = Duration.ofDays(31);
+  /** The servers that left first are forgotten beyond this. */
+  static final int MAX_LONG_GONE = 500;
+
+  private static final Duration LONG_GONE_AFTER = Duration.ofDays(31);
 
   enum State {
     RUNNING,
@@ -78,20 +81,30 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
     return with(next, alerts, newEvents);
   }
 
-  /** Drops the servers that have been down for a long time, with their alerts. */
+  /**
+   * Drops the alerts of the servers that have been down for a long time. Their departures stay,
+   * because a search of the audit log must name the servers whose entries it lacks.
+   */
   AlertState forgetting(long now) {
     Map<String, Presence> next = new HashMap<>(servers);
-    next.values()
-        .removeIf(
-            was ->
-                was.state() != State.RUNNING
-                    && now - was.sinceMillis() >= FORGOTTEN_AFTER.toMillis());
+    servers.entrySet().stream()
+        .filter(each -> isLongGone(each.getKey(), now))
+        .sorted(Comparator.comparingLong(each -> -each.getValue().sinceMillis()))
+        .skip(MAX_LONG_GONE)
+        .forEach(each -> next.remove(each.getKey()));
     return with(
         next,
         alerts.stream()
-            .filter(alert -> alert.server().isEmpty() || next.containsKey(alert.server()))
+            .filter(alert -> alert.server().isEmpty() || !isLongGone(alert.server(), now))
             .toList(),
         List.of());
+  }
+
+  /** Whether a server is unknown, or has been down for so long that it raises no alert. */
+  boolean isLongGone(String server, long now) {
+    Presence was = servers.get(server);
+    return was == null
+        || (was.state() != State.RUNNING && now - was.sinceMillis() >= LONG_GONE_AFTER.toMillis());
   }
 
   private Presence present(Member member, long now, List<JsonNode> newEvents) {

@@ -119,6 +119,7 @@ public final class Alerts implements AutoCloseable {
     List<Alert> own = unrecorded;
     AlertState known = znode.known();
     AlertState state = own == null ? known : known.withAlerts(self.value(), own, clock.millis());
+    long earliest = clock.earliest().toEpochMilli();
     List<Alert> all =
         Stream.of(
                 zookeeperAwaySince
@@ -129,7 +130,9 @@ public final class Alerts implements AutoCloseable {
                     .stream(),
                 state
                     .serversDown(clock.millis(), this::absentMillis)
-                    .filter(alert -> isDown(alert.server())),
+                    .filter(
+                        alert ->
+                            isDown(alert.server()) && !state.isLongGone(alert.server(), earliest)),
                 state.alerts().stream()
                     .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())),
                 starvation.stream()

@@ -7,7 +7,9 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -137,6 +139,33 @@ class AlertStateTest {
         Set.of(),
         "1",
         Instant.ofEpochSecond(number));
+  }
+
+  @Test
+  void theDepartureOfAServerThatIsLongGoneStaysOnRecord() {
+    see(process(1));
+    see();
+    long later = now + Duration.ofDays(32).toMillis();
+    String server = process(1).id().value();
+
+    AlertState kept = board.forgetting(later);
+
+    assertThat(kept.servers()).isEqualTo(board.servers()).containsKey(server);
+    assertThat(kept.isLongGone(server, now)).isFalse();
+    assertThat(kept.isLongGone(server, later)).isTrue();
+  }
+
+  @Test
+  void theEarliestDepartureIsForgottenAtTheLimit() {
+    Map<String, AlertState.Presence> gone = new HashMap<>();
+    for (int i = 0; i <= AlertState.MAX_LONG_GONE; i++) {
+      gone.put("s" + i, new AlertState.Presence(AlertState.State.LOST, 0, i));
+    }
+
+    AlertState kept =
+        new AlertState(gone, List.of(), List.of()).forgetting(Duration.ofDays(32).toMillis());
+
+    assertThat(kept.servers()).hasSize(AlertState.MAX_LONG_GONE).doesNotContainKey("s0");
   }
 
   @Test
