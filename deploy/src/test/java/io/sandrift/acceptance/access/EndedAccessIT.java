@@ -119,6 +119,28 @@ class EndedAccessIT {
     }
   }
 
+  @Test
+  void aPassLosesItsSessionWhenItsIssuersTokenExpires() throws Exception {
+    String shortLived =
+        Json.MAPPER
+            .readTree(CLUSTER.run("user rotate %s --expires 10s -o json", user))
+            .path("token")
+            .asText();
+    await().until(() -> send(shortLived, "GET", "/v1/whoami", Map.of()).statusCode() == 200);
+    JsonNode pass = pass(shortLived);
+    try (Initiator initiator = initiator(pass);
+        BlockDevice device = initiator.open(url(pass))) {
+      device.read(0, ByteBuffer.allocate(4096));
+
+      await()
+          .atMost(Sandrift.DEADLINE)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> device.read(0, ByteBuffer.allocate(4096)))
+                      .isInstanceOf(IOException.class));
+    }
+  }
+
   private static String newAdmin(String name) throws Exception {
     String token =
         Json.MAPPER

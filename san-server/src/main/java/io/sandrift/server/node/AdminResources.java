@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.backups.BackupOperations;
 import io.sandrift.server.admin.backups.BackupsResource;
 import io.sandrift.server.admin.cluster.AddressUsers;
@@ -407,12 +408,9 @@ final class AdminResources {
     List<String> groupPortals =
         settings.get(ServerSettings.PORTALS_GROUP).stream().map(Object::toString).toList();
     hostTokens.start();
-    volumes
-        .access()
-        .validTokens()
-        .onChange(
-            new RevokedPasses(storage.self(), distribution, volumes.access().lists())
-                ::closeSessions);
+    NodeAccess access = volumes.access();
+    new RevokedPasses(storage.self(), distribution, access.lists(), access.validTokens())
+        .start(parts.add(Worker.deferrable("passes")));
     return List.of(
         hostTokens,
         new AttachmentsResource(
