@@ -272,8 +272,12 @@ def system_disk():
     assert a.accepts(new) == [True, False] and a.accepts(old) == [False, True]
 
     a.reinstall()
+    init = f"cluster init --name a --address {a.address}"
+    assert "earlier installation" in a.run(f"{init} --disks {a.plug_in()} -y", 4)
+    run("losetup", "--detach", a.devices.pop())
     a.run(f"disk mount {' '.join(a.devices)} --force --key-file {tmp}/both.key")
-    a.run(f"cluster init --name a --address {a.address}")
+    assert "earlier installation" in a.run(init, 4)
+    a.run(f"{init} --new-cluster")
     a.ask("cluster recover --accept-loss --yes")
     assert "Recovered 1 volume" in transcript[-1]
     until(lambda: a.attempt("disk key-status").returncode == 0, 180, "the restart of a")

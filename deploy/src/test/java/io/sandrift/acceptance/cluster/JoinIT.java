@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.Sandrift;
@@ -135,6 +136,43 @@ class JoinIT {
         .atMost(Duration.ofMinutes(1))
         .until(() -> new ClusterDirectory(a.cluster).seats().size() == 2);
     assertThat(a.cluster(ExitCode.CONFLICT, "reset --yes")).contains("server remove a");
+  }
+
+  @Test
+  @Tag("long")
+  void anUnusedTokenEndsWhenItIsRevokedOrTheKeysAreReplaced() throws Exception {
+    a.init();
+    JsonNode revoked = Json.MAPPER.readTree(a.cluster(0, "token -o json"));
+    JsonNode kept = Json.MAPPER.readTree(a.cluster(0, "token -o json"));
+    String revokedId = revoked.path("id").asText();
+    String keptId = kept.path("id").asText();
+
+    a.cluster(0, "token --revoke " + revokedId);
+
+    assertThat(a.cluster(0, "token --list")).contains(keptId).doesNotContain(revokedId);
+    assertThat(b.join(ExitCode.DENIED, revoked.path("token").asText())).contains("doesn't know");
+    a.cluster(ExitCode.NOT_FOUND, "token --revoke " + revokedId);
+    b.join(0, kept.path("token").asText() + " --witness");
+    assertThat(a.cluster(ExitCode.CONFLICT, "token --revoke " + keptId)).contains("remove b");
+
+    for (String ending : List.of("token --revoke all", "rotate-keys")) {
+      a.token();
+      a.cluster(0, ending);
+      assertThat(a.cluster(0, "token --list")).contains("No token");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aReinstalledMachineStartsNoSecondCluster() throws Exception {
+    a.init();
+    a.kill();
+    ClusterDirectory.delete(a.cluster);
+
+    assertThat(a.cluster(ExitCode.CONFLICT, "init " + a.place()))
+        .contains("data of server a", "cluster join", "--new-cluster");
+
+    assertThat(a.cluster).doesNotExist();
   }
 
   @Test

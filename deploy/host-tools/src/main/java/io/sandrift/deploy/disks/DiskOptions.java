@@ -57,20 +57,8 @@ public final class DiskOptions {
    */
   public void mountOld(LocalMachine local, @Nullable String name, Inquiry cluster)
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
-    // Without the units, this may be one of several trial machines on a computer.
-    if (!LocalDisks.isRoot() || (names.isEmpty() && !(local.services instanceof SystemdServices))) {
-      return;
-    }
     LocalDisks disks = new LocalDisks(local);
-    List<Device> found;
-    try {
-      found = disks.mounts.formatted();
-    } catch (IOException e) {
-      if (names.isEmpty()) {
-        return;
-      } // A container may show no devices.
-      throw e;
-    }
+    List<Device> found = formatted(disks);
     JoinMessages.Briefing briefing = found.isEmpty() ? null : cluster.ask();
     if (briefing != null && briefing.disks() != null) {
       AwaitedDisks awaited = briefing.disks();
@@ -90,6 +78,43 @@ public final class DiskOptions {
                               each.name().equals(sight.label().orElseThrow().server().value())
                                   && own.contains(each.address())),
           false);
+    }
+  }
+
+  /**
+   * The devices that an earlier installation has left, and that may hold a server's data. Changes
+   * nothing.
+   */
+  public List<String> oldDevices(LocalMachine local) throws IOException {
+    LocalDisks disks = new LocalDisks(local);
+    List<String> old = new ArrayList<>();
+    for (Device device : formatted(disks)) {
+      boolean isKnown =
+          disks.files.unfinished(device).isPresent()
+              || disks.files.disks().stream().anyMatch(disk -> disk.isOn(device));
+      if (!isKnown
+          && disks.labelReader.inspectAll(device, disks.keys(format.keyFile.keys())).stream()
+              .anyMatch(its -> !its.isSetAside() && (its.label().isPresent() || !its.isClean()))) {
+        old.add(device.path());
+      }
+    }
+    return old;
+  }
+
+  /** The devices that Sandrift has formatted, as far as they can be this machine's. */
+  private List<Device> formatted(LocalDisks disks) throws IOException {
+    // Without the units, this may be one of several trial machines on a computer.
+    if (!LocalDisks.isRoot()
+        || (names.isEmpty() && !(disks.machine.services instanceof SystemdServices))) {
+      return List.of();
+    }
+    try {
+      return disks.mounts.formatted();
+    } catch (IOException e) {
+      if (names.isEmpty()) {
+        return List.of(); // A container may show no devices.
+      }
+      throw e;
     }
   }
 

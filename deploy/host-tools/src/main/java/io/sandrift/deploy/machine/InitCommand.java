@@ -17,6 +17,8 @@ import io.sandrift.server.settings.SettingsException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.text.ControlCharacters;
+import io.sandrift.volume.text.Words;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,7 +44,7 @@ import picocli.CommandLine.Spec;
       "A single server keeps its volumes, and is restarted once. Needs root. Can be repeated after an interruption."
     },
     exitCodeList = {
-      "4:the machine is set up in another way, or a port is in use",
+      "4:the machine is set up in another way, has an earlier cluster's data, or a port is in use",
       "6:this user may not do it"
     },
     footer = {
@@ -78,6 +80,12 @@ final class InitCommand implements Runnable {
       description =
           "Validity of the certificates, which renew themselves (default ${DEFAULT-VALUE}).")
   private Duration lifetime = Duration.ZERO;
+
+  @Option(
+      names = "--new-cluster",
+      description =
+          "Continue although this machine has data of an earlier cluster. Give this only if no other machine of that cluster remains, or if the disks aren't this machine's.")
+  private boolean isNewCluster;
 
   @Mixin private MachineOptions options;
   @Mixin private OutputOption output = new OutputOption();
@@ -133,6 +141,9 @@ final class InitCommand implements Runnable {
                 Secrets.random(16))
             .withNumber(1);
     MachineIdentityOptions.requireFitting(settings, machine);
+    if (!isNewCluster) {
+      requireNoEarlierCluster(local, settings);
+    }
 
     String portal =
         settings.get(ServerSettings.PORTALS_GROUP).stream()
@@ -150,6 +161,30 @@ final class InitCommand implements Runnable {
     Preflight.requireFreePorts(local, state);
     Preflight.warn(local, false);
     return state;
+  }
+
+  /** A reinstalled machine would otherwise start a second cluster beside its own. */
+  private void requireNoEarlierCluster(LocalMachine local, NodeSettings settings)
+      throws IOException, SetupException {
+    Optional<ServerData> data = ServerData.find(settings);
+    if (data.isPresent()) {
+      // A single server has its catalog with it, and becomes the new cluster.
+      if (!new EmbeddedZooKeeperData(ServerData.directory(settings)).exists()) {
+        throw earlierCluster("the data of server " + data.get().name());
+      }
+      return;
+    }
+    List<String> devices = disks.oldDevices(local);
+    if (!devices.isEmpty()) {
+      throw earlierCluster("Sandrift's disks (" + Words.listed(devices) + ")");
+    }
+  }
+
+  private static CommandFailure earlierCluster(String found) {
+    return new CommandFailure(
+        ExitCode.CONFLICT,
+        "this machine has %s from an earlier installation, whose cluster may still exist; return to it with 'sandrift cluster join'. If no other machine of it remains, run 'sandrift disk mount', and repeat this with --new-cluster"
+            .formatted(ControlCharacters.escapeLine(found)));
   }
 
   private MachineState resumed(MachineState state) {

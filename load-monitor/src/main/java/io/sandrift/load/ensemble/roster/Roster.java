@@ -6,6 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +27,15 @@ public record Roster(int nextNumber, List<Machine> machines, List<Invitation> in
    *
    * @param usedBy the name of the machine that it has admitted; empty if none
    */
-  public record Invitation(String hash, long endMillis, String usedBy) {}
+  public record Invitation(String hash, long endMillis, String usedBy) {
+
+    private static final int ID_DIGITS = 8;
+
+    /** The name under which an administrator sees the token with this hash. */
+    public static String idOf(String hash) {
+      return hash.substring(0, Math.min(hash.length(), ID_DIGITS));
+    }
+  }
 
   public Roster {
     machines = List.copyOf(machines);
@@ -59,6 +68,23 @@ public record Roster(int nextNumber, List<Machine> machines, List<Invitation> in
         machines,
         Stream.concat(Stream.of(new Invitation(hash, end.toEpochMilli(), "")), kept)
             .limit(MAX_INVITATIONS)
+            .toList());
+  }
+
+  /** The tokens with which a machine can still join, the newest first. */
+  public List<Invitation> openInvitations(Instant now) {
+    return invitations.stream()
+        .filter(each -> each.usedBy().isEmpty() && each.endMillis() >= now.toEpochMilli())
+        .toList();
+  }
+
+  /** Revokes the chosen tokens. A used one stays, so that its machine can finish joining. */
+  public Roster withoutUnused(Predicate<Invitation> isChosen) {
+    return new Roster(
+        nextNumber,
+        machines,
+        invitations.stream()
+            .filter(each -> !each.usedBy().isEmpty() || !isChosen.test(each))
             .toList());
   }
 

@@ -56,6 +56,21 @@ class RosterTest {
   }
 
   @Test
+  void onlyTokensThatAdmitAnotherMachineAreOpen() {
+    assertThat(joined.openInvitations(NOW))
+        .extracting(Roster.Invitation::hash)
+        .containsExactly("two");
+    assertThat(joined.openInvitations(END.plusSeconds(1))).isEmpty();
+  }
+
+  @Test
+  void revokingAllTokensLetsAnAdmittedMachineFinishItsJoin() {
+    Roster revoked = joined.withoutUnused(any -> true);
+
+    assertThat(revoked.invitations()).extracting(Roster.Invitation::hash).containsExactly("one");
+  }
+
+  @Test
   void anUnknownTokenIsRefused() {
     assertThatThrownBy(() -> invited.admit("three", B, false, Set.of(), NOW))
         .hasMessageContaining("doesn't know this token");
