@@ -20,6 +20,8 @@ import java.util.UUID;
  * @param abilities names of the optional features it supports; a feature that older servers would
  *     misinterpret is used only once all servers support it
  * @param zone its failure domain; empty if it names none
+ * @param accessDefaults a summary of the settings by which it admits hosts, without secrets; empty
+ *     from release 0.8
  */
 public record Member(
     ServerId id,
@@ -32,7 +34,8 @@ public record Member(
     String version,
     Instant started,
     Set<String> abilities,
-    String zone) {
+    String zone,
+    String accessDefaults) {
 
   public Member {
     portals = List.copyOf(portals);
@@ -57,7 +60,7 @@ public record Member(
       Set<String> services,
       String version,
       Instant started) {
-    this(id, dataId, portals, peer, admin, weight, services, version, started, Set.of(), "");
+    this(id, dataId, portals, peer, admin, weight, services, version, started, Set.of(), "", "");
   }
 
   /** Creates a member without a zone. */
@@ -72,6 +75,6 @@ public record Member(
       String version,
       Instant started,
       Set<String> abilities) {
-    this(id, dataId, portals, peer, admin, weight, services, version, started, abilities, "");
+    this(id, dataId, portals, peer, admin, weight, services, version, started, abilities, "", "");
   }
 }

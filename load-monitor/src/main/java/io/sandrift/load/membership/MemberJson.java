@@ -32,7 +32,8 @@ final class MemberJson {
       String admin,
       @Nullable Double weight,
       String version,
-      String started) {}
+      String started,
+      @Nullable String accessDefaults) {}
 
   private MemberJson() {}
 
@@ -49,7 +50,8 @@ final class MemberJson {
             member.admin(),
             member.weight(),
             member.version(),
-            member.started().toString()));
+            member.started().toString(),
+            member.accessDefaults()));
   }
 
   /**
@@ -69,7 +71,8 @@ final class MemberJson {
           requireNonNull(stored.version()),
           Instant.parse(stored.started()),
           requireNonNullElse(stored.abilities(), Set.of()),
-          requireNonNullElse(stored.zone(), ""));
+          requireNonNullElse(stored.zone(), ""),
+          requireNonNullElse(stored.accessDefaults(), ""));
     } catch (IOException | RuntimeException e) {
       throw new MembershipException("a member's record in ZooKeeper can't be read: " + e, e);
     }

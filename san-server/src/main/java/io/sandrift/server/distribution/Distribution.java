@@ -107,7 +107,7 @@ public final class Distribution
     this.intakes =
         new IntakeCoordinator(
             environment, allocator, zookeeper, rpc, thread, zookeeperWorker, designations, clock);
-    this.served = new ServedSessions(environment.self(), targets);
+    this.served = new ServedSessions(environment, targets);
     SessionLocator locator = new SessionLocator(rpc, thread, clock);
     this.links = new ClientLinks(environment, thread, limits, clock);
     this.paths = new HostReachability(environment, clock);
@@ -127,7 +127,7 @@ public final class Distribution
             drains,
             served,
             new SessionDrainer.DrainDependencies(
-                environment.self(), allocator, handover, moves, paths, multipaths),
+                environment, allocator, handover, moves, paths, multipaths),
             links,
             rpc,
             thread,

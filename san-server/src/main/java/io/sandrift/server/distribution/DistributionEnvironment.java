@@ -32,6 +32,16 @@ public interface DistributionEnvironment extends NodeTopology {
     return servers.stream().filter(server -> !server.equals(self())).toList();
   }
 
+  /** What the other servers' settings would say to the next login of a session of this server. */
+  default OtherLogins loginsElsewhere(SessionIdentity session) {
+    return OtherLogins.ACCEPTED;
+  }
+
+  /** Whether a session is about to be closed anyway, as when its host is being detached. */
+  default boolean isBeingEnded(SessionIdentity session) {
+    return false;
+  }
+
   /**
    * Whether a host that connected through the given portal can't reach any portal of the server.
    */

@@ -30,16 +30,16 @@ final class ServedSessions {
     }
   }
 
-  private final ServerId self;
+  private final DistributionEnvironment environment;
   private final PresentedTargets targets;
   private final Map<String, Served> sessions = new LinkedHashMap<>();
 
   /**
    * @param targets give the names that the sessions' volumes have now
    */
-  ServedSessions(ServerId self, PresentedTargets targets) {
+  ServedSessions(DistributionEnvironment environment, PresentedTargets targets) {
     this.targets = targets;
-    this.self = self;
+    this.environment = environment;
   }
 
   void add(Served served) {
@@ -84,7 +84,7 @@ final class ServedSessions {
         each.target().name(),
         Objects.requireNonNullElse(targets.find(each.target().name()), each.target()).alias(),
         each.target().service(),
-        self.value(),
+        environment.self().value(),
         session.sinceMillis(),
         session.counters().commands(),
         session.counters().bytesRead(),
@@ -92,6 +92,7 @@ final class ServedSessions {
         movingTo == null ? null : movingTo.value(),
         each.why(),
         identity.user(),
-        session.loginRefusal().orElse(null));
+        session.loginRefusal().orElse(null),
+        UnmovableSessions.drainObstacle(each, environment).orElse(null));
   }
 }

@@ -34,13 +34,14 @@ final class SessionDrainer {
 
   /** The objects that choose a destination for a session and move it there. */
   record DrainDependencies(
-      ServerId self,
+      DistributionEnvironment environment,
       SessionAllocator allocator,
       SessionHandover handover,
       SessionMover moves,
       HostReachability paths,
       MultipathDrain multipaths) {}
 
+  private final DistributionEnvironment environment;
   private final ServerId self;
   private final DrainFlags flags;
   private final ServedSessions served;
@@ -74,7 +75,8 @@ final class SessionDrainer {
       Executor thread,
       Executor zookeeperExecutor,
       Clock clock) {
-    this.self = dependencies.self();
+    this.environment = dependencies.environment();
+    this.self = environment.self();
     this.flags = flags;
     this.served = served;
     this.allocator = dependencies.allocator();
@@ -113,7 +115,8 @@ final class SessionDrainer {
       if (!handover.canBeginMove()) {
         break;
       }
-      if (each.session().loginRefusal().isPresent()) {
+      if (environment.isBeingEnded(each.session().identity())
+          || UnmovableSessions.drainObstacle(each, environment).isPresent()) {
         continue;
       }
       if (each.target().multipath()) {
@@ -199,6 +202,7 @@ final class SessionDrainer {
     DistributionMessages.SessionRef who = SessionHandover.sessionRef(each.session(), Trace.NONE);
     Set<ServerId> avoided = new HashSet<>(paths.avoidedBy(who, each.target().service()));
     avoided.add(self);
+    avoided.addAll(environment.loginsElsewhere(each.session().identity()).withOtherChap());
     allocator
         .allocate(
             allocator.request(who, each.target().alias(), each.target().service(), self, avoided))

@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -143,7 +144,7 @@ final class SessionHandover {
     if (to.equals(environment.self())) {
       return refused(id, "it is at " + to + " already");
     }
-    Optional<DistributionMessages.Moved> shutOut = refusedLogin(session);
+    Optional<DistributionMessages.Moved> shutOut = refusedLogin(session, to);
     if (shutOut.isPresent()) {
       return CompletableFuture.completedFuture(shutOut.get());
     }
@@ -191,20 +192,25 @@ final class SessionHandover {
         // The access list may have changed since the move began.
         .thenRunAsync(
             () ->
-                refusedLogin(move.session())
+                refusedLogin(move.session(), move.to())
                     .ifPresentOrElse(refusal -> end(move, refusal), () -> askForLogout(move)),
             thread)
         .exceptionally(FaultHandler::endOfChain);
   }
 
+  /** Makes a session log in again at any server, unless one of them would refuse that. */
+  void askForLogout(Session session) {
+    if (session.loginRefusal().isEmpty()
+        && environment.loginsElsewhere(session.identity()).refusalByAny().isEmpty()) {
+      endForLogin(session);
+    }
+  }
+
   /**
    * Makes a session log in again, by the method that its initiator tolerates. The session is
-   * dropped at the deadline. A session whose login would be refused is left alone.
+   * dropped at the deadline.
    */
-  void askForLogout(Session session) {
-    if (session.loginRefusal().isPresent()) {
-      return;
-    }
+  private void endForLogin(Session session) {
     if (MoveMethod.forSession(session.identity(), lostAfterLogout.keySet()) == MoveMethod.DROP) {
       session.dropWithNotice("it is to log in again");
       return;
@@ -223,7 +229,7 @@ final class SessionHandover {
   private void askForLogout(Move move) {
     Session session = move.session();
     logEvent(move).log("session {} is asked to log in again", session.identity().id());
-    askForLogout(session);
+    endForLogin(session);
     move.check().ifPresent(check -> watchSamples(move, check));
     thread.after(
         limits.logout().plus(limits.arrival()),
@@ -338,9 +344,12 @@ final class SessionHandover {
   }
 
   /** The answer for a session whose host couldn't log in again; empty if it could. */
-  private static Optional<DistributionMessages.Moved> refusedLogin(Session session) {
+  private Optional<DistributionMessages.Moved> refusedLogin(Session session, ServerId to) {
     String id = session.identity().id();
-    return session.loginRefusal().map(why -> conflict(id, UnmovableSessions.explanation(id, why)));
+    return session
+        .loginRefusal()
+        .or(() -> environment.loginsElsewhere(session.identity()).refusalByAll(List.of(to)))
+        .map(why -> conflict(id, UnmovableSessions.explanation(id, why)));
   }
 
   private static CompletableFuture<DistributionMessages.Moved> refused(String session, String why) {

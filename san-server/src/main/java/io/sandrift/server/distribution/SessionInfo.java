@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param why the decision that placed the session there; null if it was accepted without a decision
  * @param user the CHAP name that the initiator has proven; null if no authentication was required,
  *     or the server is too old to report it
- * @param loginRefusal why the host's next login would be refused, which keeps the session from
- *     being moved; null if it wouldn't, or the server is too old to report it
+ * @param loginRefusal why its server would refuse the host's next login; null if it wouldn't, or
+ *     the server is too old to report it
+ * @param drainObstacle why the session stays during a drain, because its next login would be
+ *     refused there or elsewhere; null if it can move, or is about to end
  */
 public record SessionInfo(
     String id,
@@ -39,43 +41,8 @@ public record SessionInfo(
     @Nullable String movingTo,
     @Nullable Assignment why,
     @Nullable String user,
-    @Nullable String loginRefusal) {
-
-  /** A session whose host may log in again. */
-  public SessionInfo(
-      String id,
-      String client,
-      String isid,
-      String address,
-      String target,
-      String volume,
-      String service,
-      String server,
-      long sinceMillis,
-      long commands,
-      long bytesRead,
-      long bytesWritten,
-      @Nullable String movingTo,
-      @Nullable Assignment why,
-      @Nullable String user) {
-    this(
-        id,
-        client,
-        isid,
-        address,
-        target,
-        volume,
-        service,
-        server,
-        sinceMillis,
-        commands,
-        bytesRead,
-        bytesWritten,
-        movingTo,
-        why,
-        user,
-        null);
-  }
+    @Nullable String loginRefusal,
+    @Nullable String drainObstacle) {
 
   /** The initiator's address, without the port; empty if it is no longer known. */
   public Optional<InetAddress> initiatorAddress() {

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ public final class UnmovableSessions {
   /** Says which of these sessions can't be moved, and what to do; empty if all can. */
   public static Optional<String> among(List<SessionInfo> sessions) {
     List<SessionInfo> unmovable =
-        sessions.stream().filter(session -> session.loginRefusal() != null).toList();
+        sessions.stream().filter(session -> session.drainObstacle() != null).toList();
     return unmovable.stream()
         .findFirst()
         .map(
@@ -26,7 +27,27 @@ public final class UnmovableSessions {
                         first.server(),
                         first.client(),
                         first.volume(),
-                        explanation(first.id(), String.valueOf(first.loginRefusal()))));
+                        explanation(first.id(), String.valueOf(first.drainObstacle()))));
+  }
+
+  /**
+   * Why a drain has to leave a session of this server; empty if it can move, or is about to end.
+   */
+  static Optional<String> drainObstacle(
+      ServedSessions.Served served, DistributionEnvironment environment) {
+    Session session = served.session();
+    if (environment.isBeingEnded(session.identity())) {
+      return Optional.empty();
+    }
+    OtherLogins others = environment.loginsElsewhere(session.identity());
+    // A path has no destination: it is closed, and any server may get its next login.
+    return session
+        .loginRefusal()
+        .or(
+            () ->
+                served.target().multipath()
+                    ? others.refusalByAny()
+                    : others.refusalByAll(environment.othersAmong(environment.members())));
   }
 
   static String explanation(String session, String refusal) {

@@ -41,11 +41,7 @@ record BalancingStage(
         parts.add(
             new Distribution(
                 new NodeDistribution(
-                    storage.self(),
-                    cluster,
-                    load,
-                    volumes.access().targets(),
-                    volumes.data().online()),
+                    storage.self(), cluster, load, volumes.access(), volumes.data().online()),
                 cluster.portals().targets(),
                 storage.zookeeper(),
                 cluster.peers().calls(),

@@ -146,7 +146,7 @@ public final class Node implements AutoCloseable {
             .all();
     AdminStage admin =
         AdminStage.open(settings, address, storage, cluster, volumes, jobs, resources, parts);
-    Member self = self(storage, cluster, admin);
+    Member self = self(storage, cluster, volumes.access(), admin);
     join(self, storage, cluster, volumes, balancing, jobs.queries(), parts);
     cluster
         .portals()
@@ -164,7 +164,8 @@ public final class Node implements AutoCloseable {
         balancing.distribution());
   }
 
-  private Member self(StorageStage storage, ClusterStage cluster, AdminStage admin) {
+  private Member self(
+      StorageStage storage, ClusterStage cluster, NodeAccess access, AdminStage admin) {
     String services = settings.get(ServerSettings.SERVER_SERVICES);
     return new Member(
         storage.self(),
@@ -177,7 +178,8 @@ public final class Node implements AutoCloseable {
         version,
         clock.instant(),
         Feature.abilities(),
-        zone(cluster));
+        zone(cluster),
+        access.defaults().text());
   }
 
   /**

@@ -14,6 +14,7 @@ import io.sandrift.server.hosting.fencing.CacheMarkZnodes;
 import io.sandrift.server.hosting.fencing.ExtendedCopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.iscsi.TargetGuard;
+import io.sandrift.server.iscsi.access.AccessDefaults;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.login.Authentication;
@@ -34,6 +35,7 @@ import java.util.Objects;
  */
 record NodeAccess(
     Authentication authentication,
+    AccessDefaults defaults,
     LostLogins lost,
     AbandonedLogins abandoned,
     AccessLists lists,
@@ -101,6 +103,7 @@ record NodeAccess(
                     cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList()));
     return new NodeAccess(
         authentication,
+        AccessDefaults.of(settings.get(ServerSettings.ACCESS_OPEN), authentication, secret),
         lost,
         abandoned,
         access,

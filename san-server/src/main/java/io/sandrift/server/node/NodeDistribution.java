@@ -14,18 +14,24 @@ import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.distribution.DistributionEnvironment;
+import io.sandrift.server.distribution.OtherLogins;
 import io.sandrift.server.hosting.VolumeTargets;
+import io.sandrift.server.iscsi.access.AccessDefaults;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.net.peer.TimeoutStretch;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.settings.HostPort;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,13 +58,15 @@ final class NodeDistribution implements DistributionEnvironment {
   private final Zones zones;
   private final NodeLoad load;
   private final VolumeTargets targets;
+  private final AccessLists lists;
+  private final AccessDefaults defaults;
   private final HostedLineages volumes;
 
   NodeDistribution(
       ServerId self,
       ClusterStage cluster,
       NodeLoad load,
-      VolumeTargets targets,
+      NodeAccess access,
       HostedLineages volumes) {
     this.self = self;
     this.stretch = cluster.peers().links().stretch();
@@ -67,7 +75,9 @@ final class NodeDistribution implements DistributionEnvironment {
     this.paths = cluster.paths();
     this.zones = cluster.zones();
     this.load = load;
-    this.targets = targets;
+    this.targets = access.targets();
+    this.lists = access.lists();
+    this.defaults = access.defaults();
     this.volumes = volumes;
   }
 
@@ -79,6 +89,42 @@ final class NodeDistribution implements DistributionEnvironment {
   @Override
   public List<ServerId> members() {
     return membership.members().stream().map(Member::id).toList();
+  }
+
+  @Override
+  public OtherLogins loginsElsewhere(SessionIdentity session) {
+    VolumeId volume = targets.idOf(String.valueOf(session.targetName())).orElse(null);
+    if (volume == null) {
+      return OtherLogins.ACCEPTED;
+    }
+    boolean needsOpen = lists.admitsBySetting(volume, session.initiatorName());
+    boolean needsSameChap = lists.authenticatesBySetting(volume, session.initiatorName());
+    String own = defaults.text();
+    List<ServerId> closed = new ArrayList<>();
+    List<ServerId> withOtherChap = new ArrayList<>();
+    for (Member member : membership.members()) {
+      if (!member.id().equals(self) && !member.accessDefaults().equals(own)) {
+        AccessDefaults its = AccessDefaults.parse(member.accessDefaults()).orElse(defaults);
+        if (needsOpen && !its.isOpen()) {
+          closed.add(member.id());
+        }
+        if (needsSameChap && !its.acceptsHostsOf(defaults)) {
+          withOtherChap.add(member.id());
+        }
+      }
+    }
+    return new OtherLogins(closed, withOtherChap);
+  }
+
+  @Override
+  public boolean isBeingEnded(SessionIdentity session) {
+    String initiator = session.initiatorName();
+    return AttachmentName.idOf(initiator).isEmpty()
+        ? lists.isRevokedPass(initiator)
+        : targets
+            .idOf(String.valueOf(session.targetName()))
+            .flatMap(volume -> lists.of(volume).attachments().admitting(initiator))
+            .isEmpty();
   }
 
   @Override

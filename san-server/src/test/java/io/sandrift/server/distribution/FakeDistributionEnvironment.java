@@ -43,6 +43,7 @@ final class FakeDistributionEnvironment implements DistributionEnvironment {
   CompletableFuture<Optional<ServerId>> lastLogin =
       CompletableFuture.completedFuture(Optional.empty());
 
+  OtherLogins otherLogins = OtherLogins.ACCEPTED;
   boolean isRegistered;
   boolean holdsReserve;
   Map<String, String> hostZones = Map.of();
@@ -51,6 +52,11 @@ final class FakeDistributionEnvironment implements DistributionEnvironment {
 
   FakeDistributionEnvironment(ServerId... others) {
     this.others = List.of(others);
+  }
+
+  @Override
+  public OtherLogins loginsElsewhere(SessionIdentity session) {
+    return otherLogins;
   }
 
   @Override

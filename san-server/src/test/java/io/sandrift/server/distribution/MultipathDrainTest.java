@@ -172,6 +172,8 @@ class MultipathDrainTest {
             0,
             null,
             null,
+            null,
+            null,
             null);
     peers.answer(
         OTHER,

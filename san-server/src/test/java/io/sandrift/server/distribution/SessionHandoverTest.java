@@ -167,6 +167,17 @@ class SessionHandoverTest {
   }
 
   @Test
+  @Tag("S8")
+  void aHostIsNotSentToAnUnknownServerIfOneHasOtherChapSettings() {
+    SessionOfTest session = session();
+    environment.otherLogins = new OtherLogins(List.of(), List.of(C));
+
+    handover.askForLogout(session.session);
+
+    assertThat(session.wasTold()).isFalse();
+  }
+
+  @Test
   @Tag("M5")
   void theSessionStaysIfTheDestinationReservesNoPlace() {
     peers.answer(

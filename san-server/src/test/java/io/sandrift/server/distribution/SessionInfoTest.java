@@ -46,6 +46,8 @@ class SessionInfoTest {
         0,
         null,
         null,
+        null,
+        null,
         null);
   }
 }

@@ -133,7 +133,9 @@ class SessionListsTest {
             name + " has less load than " + name,
             loads,
             id),
-        Longest.padded("user", 255));
+        Longest.padded("user", 255),
+        null,
+        null);
   }
 
   private static SessionQuery query(String search, String sort) {
@@ -162,6 +164,8 @@ class SessionListsTest {
                     i % 3,
                     0,
                     0,
+                    null,
+                    null,
                     null,
                     null,
                     null))

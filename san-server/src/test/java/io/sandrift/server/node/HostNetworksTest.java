@@ -40,6 +40,7 @@ class HostNetworksTest {
             "",
             Instant.EPOCH,
             Set.of(),
+            "",
             "");
 
     assertThat(new HostNetworks(OWN, "10.2.0.11", List.of()).addressesOf(server, dns::get))

@@ -74,6 +74,7 @@ class HostTokenMakerTest {
             "",
             Instant.EPOCH,
             Set.of(),
+            "",
             "");
 
     assertThat(HostTokenMaker.adminUrls(settings, Stream.of(member)))

@@ -219,8 +219,10 @@ public final class SessionsResource implements AdminResource {
             .put("bytesRead", session.bytesRead())
             .put("bytesWritten", session.bytesWritten())
             .put("movingTo", session.movingTo());
-    if (session.loginRefusal() != null) {
-      view.put("loginRefusal", session.loginRefusal());
+    String refusal =
+        session.drainObstacle() == null ? session.loginRefusal() : session.drainObstacle();
+    if (refusal != null) {
+      view.put("loginRefusal", refusal);
     }
     @Nullable Assignment why = session.why();
     view.set("why", why == null ? null : view(why));

@@ -171,6 +171,16 @@ public final class AccessLists implements AutoCloseable {
         && (list.admits(initiator, from) || passes.isFor(volume, initiator));
   }
 
+  /** Whether {@code access.open} decides if the volume admits this initiator. Doesn't block. */
+  public boolean admitsBySetting(VolumeId volume, String initiator) {
+    return !lists.containsKey(volume) && !isPass(volume, initiator);
+  }
+
+  /** Whether {@code chap.user} decides how this initiator authenticates. Doesn't block. */
+  public boolean authenticatesBySetting(VolumeId volume, String initiator) {
+    return of(volume).usersFor(initiator).isEmpty() && !isPass(volume, initiator);
+  }
+
   /** Whether the name is that of a pass whose issuer's token has ended. Doesn't block. */
   public boolean isRevokedPass(String initiator) {
     return CopyPasses.isRevoked(initiator, issuers);

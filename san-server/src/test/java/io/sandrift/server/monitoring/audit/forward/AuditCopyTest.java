@@ -288,6 +288,7 @@ class AuditCopyTest {
         "test",
         NOON,
         Set.of(),
-        zone);
+        zone,
+        "");
   }
 }
