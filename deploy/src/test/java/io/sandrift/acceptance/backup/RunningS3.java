@@ -37,6 +37,7 @@ final class RunningS3 implements AutoCloseable {
   private final ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Random random = new Random(1);
   private final AtomicInteger faults = new AtomicInteger();
+  private final AtomicInteger lookups = new AtomicInteger();
   private volatile double faultShare;
   private volatile String cutRequest = "";
 
@@ -135,6 +136,11 @@ final class RunningS3 implements AutoCloseable {
     return faults.get();
   }
 
+  /** The number of HEAD requests so far. */
+  int lookups() {
+    return lookups.get();
+  }
+
   private void connect(Socket client) throws IOException {
     Socket server = new Socket(InetAddress.getLoopbackAddress(), port);
     inBackground(() -> forward(client, server, true));
@@ -147,6 +153,9 @@ final class RunningS3 implements AutoCloseable {
       to.setTcpNoDelay(true);
       byte[] buffer = new byte[256 << 10];
       for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
+        if (isRequest && new String(buffer, 0, Math.min(length, 5), ISO_8859_1).equals("HEAD ")) {
+          lookups.incrementAndGet();
+        }
         String cut = cutRequest;
         if (!cut.isEmpty() && new String(buffer, 0, length, ISO_8859_1).startsWith(cut)) {
           return;

@@ -128,6 +128,34 @@ class S3BackupIT {
   }
 
   @Test
+  void aBackupFindsALostPieceInTheListOfItsBucket() throws Exception {
+    int pieces = 200;
+    run(0, addTarget("lossy", RunningS3.BUCKET, RunningS3.ACCESS_KEY, RunningS3.SECRET_KEY));
+    cluster.createVolume("lossy", Map.of("sizeBytes", pieces * MIB, "partitions", 1));
+    try (Initiator host = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice device = mount(host, cluster.server(1), "lossy")) {
+      for (int piece = 0; piece < pieces; piece++) {
+        device.write((long) piece * MIB, ByteBuffer.allocate(4096).putInt(0, piece + 1));
+      }
+    }
+    run(0, "backup create lossy --to lossy");
+    ObjectStore store =
+        new TargetLocation("s3://" + RunningS3.BUCKET + "/site/lossy", s3.endpoint(), "", "")
+            .open(RunningS3.ACCESS_KEY, RunningS3.SECRET_KEY);
+    String key = Files.readString(files.resolve("lossy.key")).strip();
+    Repository repository = Repository.find(store, key, Repository.Retry.NEVER).orElseThrow();
+    String hash = repository.hash(ByteBuffer.allocate(MIB).putInt(0, 7).array());
+    String lost = store.list("data/" + hash.substring(0, 2) + "/" + hash, "").names().get(0);
+    store.delete(lost);
+    int before = s3.lookups();
+
+    run(0, "backup create lossy --to lossy");
+
+    assertThat(store.exists(lost)).isTrue();
+    assertThat(s3.lookups() - before).isLessThan(pieces / 4);
+  }
+
+  @Test
   void aBackupContinuesThroughCutsAnAbsentTargetAndTheDeathOfItsLeader() throws Exception {
     run(0, addTarget(RunningS3.BUCKET, RunningS3.ACCESS_KEY, RunningS3.SECRET_KEY));
     cluster.createVolume("db", Map.of("sizeBytes", SIZE, "partitions", 4, "replicas", 2));

@@ -15,6 +15,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ import org.apache.curator.framework.CuratorFramework;
 /**
  * The components of the surrounding server on which the backup service depends.
  *
+ * @param directory where temporary files may be kept
  * @param prefixes those to which users are confined
  * @param roomCheck throws if a volume's servers are too full for a snapshot
  * @param admission gives a restored volume as many of its replicas as the cluster can hold
@@ -33,6 +35,7 @@ import org.apache.curator.framework.CuratorFramework;
  */
 public record BackupContext(
     ServerId self,
+    Path directory,
     CuratorFramework zookeeper,
     byte[] clusterSecret,
     Membership membership,

@@ -34,6 +34,9 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
   private static final Duration MIN_GRACE = Duration.ofMinutes(10);
   private static final Duration MAX_GRACE = Duration.ofHours(6);
 
+  /** A backup that is queued later than this doesn't count as part of its schedule's run. */
+  private static final Duration MAX_RUN = Duration.ofHours(1);
+
   /**
    * Divides the scheduled volumes into those that one job backs up: a {@link ConsistencyGroup}'s
    * volumes with the same target, or a single volume. The groups keep the order of their first
@@ -108,6 +111,23 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
                 last == null
                     || !now.isBefore(rule.dueAfter(last))
                     || last.isAfter(now.plus(MIN_GRACE)));
+  }
+
+  /**
+   * When the backup that a schedule has queued became due. That is the same time for all volumes of
+   * a schedule's run, however long they have waited for their jobs.
+   */
+  Instant dueSince(Instant queued) {
+    Instant last = status.lastScheduled();
+    Instant due =
+        last == null || status.failure() != null
+            ? queued
+            : rules()
+                .map(rule -> rule.dueAfter(last))
+                .filter(queued::isAfter)
+                .max(Comparator.naturalOrder())
+                .orElse(queued);
+    return Collections.max(List.of(due, queued.minus(MAX_RUN)));
   }
 
   boolean isVerificationDue(Instant now) {

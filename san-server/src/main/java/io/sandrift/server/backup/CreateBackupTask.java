@@ -12,6 +12,7 @@ import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.retention.BackupRegistration;
 import io.sandrift.volume.backup.retention.SuccessorCheck;
 import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.backup.target.TargetLocation;
 import io.sandrift.volume.backup.transfer.PieceDevice;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Upload;
@@ -30,9 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,7 @@ final class CreateBackupTask implements BackupJobTask {
   private final BackupTables tables;
   private final BackupTargets targets;
   private final JobSnapshots snapshots;
+  private final Map<TargetLocation, BucketListing> listings = new ConcurrentHashMap<>();
 
   CreateBackupTask(
       BackupContext host, BackupTables tables, BackupTargets targets, JobSnapshots snapshots) {
@@ -257,15 +261,14 @@ final class CreateBackupTask implements BackupJobTask {
       }
       UploadCheck sent = new UploadCheck(repository, pieces, control, threads);
       PieceCounts amounts = PieceCounts.of(repository, top, registration.base());
+      Predicate<ObjectId> isListed =
+          amounts != null && target.location().needsCredentials()
+              ? listing(target)
+                  .seenSince(dueSince(job, volume), amounts, repository, threads, control::check)
+              : any -> false;
       boolean hadLostPieces;
       try {
-        hadLostPieces =
-            sent.complete(
-                top,
-                amounts != null && target.location().needsCredentials()
-                    ? UploadCheck.doubtedInBucket(amounts.held(), repository::list)
-                    : any -> true,
-                currentLock(repository, registration.base()));
+        hadLostPieces = sent.complete(top, isListed, currentLock(repository, registration.base()));
       } catch (BackupDamageException e) {
         control.save(fromScratch(part, snapshot, stored));
         tables.queueVerification(job, part.volume(), part.name(), host.clock().instant());
@@ -321,6 +324,22 @@ final class CreateBackupTask implements BackupJobTask {
       }
     }
     control.save(current(control, part).finished());
+  }
+
+  private BucketListing listing(BackupTarget target) {
+    // The garbage collector closes the file of a target that was removed.
+    listings
+        .keySet()
+        .retainAll(
+            tables.targets().cached().values().stream().map(BackupTarget::location).toList());
+    return listings.computeIfAbsent(
+        target.location(), any -> new BucketListing(host.directory(), host.clock()));
+  }
+
+  private Instant dueSince(BackupJob job, Volume volume) {
+    return job.order().by().isEmpty()
+        ? tables.coverage(job.order().target(), volume).dueSince(job.order().at())
+        : job.order().at();
   }
 
   /** Until when a backup is locked; the epoch if it isn't, or no longer. */

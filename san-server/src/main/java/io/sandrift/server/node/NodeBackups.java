@@ -42,6 +42,7 @@ final class NodeBackups {
             new Backups(
                 new BackupContext(
                     storage.self(),
+                    storage.directory().path(),
                     storage.zookeeper(),
                     ClusterSecret.find(settings, storage.zookeeper()),
                     cluster.membership(),

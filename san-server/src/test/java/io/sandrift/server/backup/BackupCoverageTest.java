@@ -52,6 +52,16 @@ class BackupCoverageTest {
   }
 
   @Test
+  void aBackupThatIsQueuedLateWasDueAtTheStartOfItsPeriod() {
+    assertThat(every("1h", MADE).dueSince(minutes(80))).isEqualTo("2026-12-21T10:00:00Z");
+  }
+
+  @Test
+  void aBackupAfterALongPauseWasDueAnHourAgo() {
+    assertThat(every("1h", MADE).dueSince(minutes(600))).isEqualTo(minutes(540));
+  }
+
+  @Test
   void aScheduleThatNamesNoVerificationVerifiesWeekly() {
     BackupCoverage verified =
         every("1h", MADE.with(new BackupStatus.Verified(NINE, Map.of(), Map.of(), null)));
