@@ -198,18 +198,20 @@ public final class ScheduleRunner {
                 .snapshot(volume.id(), name)
                 .filter(schedule::hasTaken)
                 .isPresent();
+    List<Partner> partners =
+        isTaken.getAsBoolean() ? List.of() : partners(volume, schedule, now).toList();
     List<SnapshotName> names =
         Stream.concat(
-                Stream.of(volume),
-                isTaken.getAsBoolean() ? Stream.empty() : partners(volume, schedule, now))
+                Stream.of(volume), partners.stream().filter(Partner::waits).map(Partner::volume))
             .map(each -> new SnapshotName(each.name(), name))
             .toList();
+    Labels ofAll = partners.stream().anyMatch(Partner::hasSnapshot) ? INCOMPLETE : Labels.NONE;
     try {
       // A partner that is left out reports that in its own run.
       RuntimeException own =
           GroupCapture.take(
                   names,
-                  some -> actions.take(some, every, some.equals(names) ? Labels.NONE : INCOMPLETE),
+                  some -> actions.take(some, every, some.equals(names) ? ofAll : INCOMPLETE),
                   one -> actions.requireReady(one, every))
               .get(names.get(0));
       if (own != null) {
@@ -222,31 +224,48 @@ public final class ScheduleRunner {
     }
   }
 
-  /** The other volumes of a volume's group that wait for the same snapshot. */
-  private Stream<Volume> partners(Volume volume, Schedule schedule, Instant now) {
+  /**
+   * Another volume of a group, whose schedule has the same times.
+   *
+   * @param hasSnapshot whether it got this period's snapshot at an earlier instant
+   */
+  private record Partner(Volume volume, boolean isDue, boolean hasSnapshot) {
+    boolean waits() {
+      return isDue && !hasSnapshot;
+    }
+  }
+
+  private Stream<Partner> partners(Volume volume, Schedule schedule, Instant now) {
     Optional<ConsistencyGroup> group = actions.groupOf(volume.id());
     if (group.isEmpty()) {
       return Stream.empty();
     }
-    // Schedules that have failed together are retried a moment apart.
-    Predicate<Schedule> waits =
-        its -> its.hasTimesOf(schedule) && (its.isDue(now) || !its.lastError().isEmpty());
-    Predicate<SnapshotPoint> isTaken =
-        its -> its.name().equals(schedule.snapshotName(now)) || schedule.hasTakenEarlier(its, now);
     return schedules.known().stream()
         .filter(its -> !its.volume().equals(volume.id()) && !actions.isPaused(its.volume()))
         .filter(its -> actions.groupOf(its.volume()).equals(group))
-        .filter(its -> its.schedules().stream().anyMatch(waits))
-        .flatMap(
-            its ->
-                catalog
-                    .findByKey(its.name())
-                    .filter(found -> found.id().equals(its.volume()))
-                    .stream())
-        .filter(other -> !other.isDeleted())
-        .filter(
+        .flatMap(its -> partner(its, schedule, now).stream());
+  }
+
+  private Optional<Partner> partner(VolumeSchedules timetable, Schedule schedule, Instant now) {
+    List<Schedule> alike =
+        timetable.schedules().stream().filter(its -> its.hasTimesOf(schedule)).toList();
+    if (alike.isEmpty()) {
+      return Optional.empty();
+    }
+    // Schedules that have failed together are retried a moment apart.
+    boolean isDue = alike.stream().anyMatch(its -> its.isDue(now) || !its.lastError().isEmpty());
+    Predicate<SnapshotPoint> isTaken =
+        its -> its.name().equals(schedule.snapshotName(now)) || schedule.hasTakenEarlier(its, now);
+    return catalog
+        .findByKey(timetable.name())
+        .filter(other -> other.id().equals(timetable.volume()) && !other.isDeleted())
+        .map(
             other ->
-                lineages.read(other.lineage()).snapshotsOf(other.id()).stream().noneMatch(isTaken));
+                new Partner(
+                    other,
+                    isDue,
+                    lineages.read(other.lineage()).snapshotsOf(other.id()).stream()
+                        .anyMatch(isTaken)));
   }
 
   /** Prunes by the schedule's current settings, because a user may have asked to keep more. */

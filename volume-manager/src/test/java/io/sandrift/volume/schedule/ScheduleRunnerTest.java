@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -128,6 +129,30 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
         .filteredOn(its -> !its.schedules().get(0).lastError().isEmpty())
         .map(VolumeSchedules::volume)
         .containsExactly(db.id());
+  }
+
+  @Test
+  void aSnapshotThatComesLaterThanThoseOfItsGroupIsMarked() {
+    grouped.addAll(List.of(db.id(), scheduled("log", "1h")));
+    offline = "db";
+    runAt("09:30");
+    offline = "";
+
+    runAt("09:45");
+
+    assertThat(cuts).containsExactly(List.of("log"), List.of("db"));
+    assertThat(lastLabels.values()).containsKey("incomplete-group");
+  }
+
+  @Test
+  void aGroupOfMoreThan64VolumesSharesOneInstant() {
+    grouped.add(db.id());
+    IntStream.range(0, 64).forEach(n -> grouped.add(scheduled("v" + n, "1h")));
+
+    runAt("09:30");
+
+    assertThat(cuts).map(List::size).containsExactly(65);
+    assertThat(lastLabels).isEqualTo(Labels.NONE);
   }
 
   private VolumeId scheduled(String name, String every) {
