@@ -212,6 +212,26 @@ class BackupSafetyIT {
   }
 
   @Test
+  void aGroupThatIsTooLargeFailsAndStillGetsItsBackups() throws Exception {
+    growGroupTo(65);
+
+    site.run("backup schedule --service-class default --to nas --every 365d --keep 1");
+
+    await().atMost(Duration.ofMinutes(2)).until(() -> backupIds().size() == 65);
+    site.eventually("cluster alerts", "BackupFailed.*more than 64 volumes");
+    assertThat(site.json("backup list nas").findValuesAsText("incomplete"))
+        .hasSize(65)
+        .containsOnly("true");
+    assertRestores("", site.content("db"));
+  }
+
+  private void growGroupTo(int volumes) {
+    for (int i = 1; i < volumes; i++) {
+      site.run("volume create v" + i + " --size 1MiB --partitions 1 --label proxmox/guest=100");
+    }
+  }
+
+  @Test
   void anUnreadableDiskDoesNotStopTheBackupsOfItsGuestsOtherDisks() throws Exception {
     site.run("volume create log --size 1MiB --partitions 1 --label proxmox/guest=100");
     assertThat(BitRot.flip(files.resolve("first"), site.content("db"), 4096)).isTrue();

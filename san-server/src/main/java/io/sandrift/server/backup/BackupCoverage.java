@@ -55,19 +55,25 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
     return groups;
   }
 
-  /** A warning for each group that is too large for one job. */
-  static List<String> splitGroups(List<BackupCoverage> all, List<String> prefixes) {
-    return wholeGroups(all, prefixes).stream()
-        .filter(group -> group.size() > Backups.MAX_VOLUMES_AT_ONCE)
-        .map(
-            group ->
-                "the group of '%s' has %d volumes, but only %d at a time are backed up to '%s' at the same instant; divide it with the label consistency-group"
-                    .formatted(
-                        group.get(0).volume.name(),
-                        group.size(),
-                        Backups.MAX_VOLUMES_AT_ONCE,
-                        group.get(0).status.target()))
-        .toList();
+  /**
+   * The ids of the volumes that belong with a scheduled job's, beginning with those. For a group
+   * that is too large for one job, these are one more than a job may have.
+   */
+  static List<String> belongingWith(
+      BackupJob job, List<BackupCoverage> all, List<String> prefixes) {
+    List<String> own = job.volumes();
+    Stream<String> group =
+        wholeGroups(all, prefixes).stream()
+            .filter(members -> members.get(0).status.target().equals(job.order().target()))
+            .map(members -> members.stream().map(its -> its.status.volume()).toList())
+            .filter(ids -> ids.contains(own.get(0)))
+            .flatMap(List::stream);
+    List<String> ids =
+        Stream.concat(own.stream(), group)
+            .distinct()
+            .limit(Backups.MAX_VOLUMES_AT_ONCE + 1)
+            .toList();
+    return ids.size() > Backups.MAX_VOLUMES_AT_ONCE ? ids : own;
   }
 
   private static Collection<List<BackupCoverage>> wholeGroups(

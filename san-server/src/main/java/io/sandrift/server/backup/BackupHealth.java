@@ -80,11 +80,6 @@ public final class BackupHealth {
                     || its.failure(host.clock().instant()).isPresent());
   }
 
-  /** What the schedules do differently than a user would expect. */
-  public List<String> warnings() {
-    return BackupCoverage.splitGroups(coverages(), host.prefixes().get());
-  }
-
   public List<Volume> withoutBackup() {
     return volumes()
         .filter(volume -> coverages(volume).allMatch(its -> its.status().newest() == null))

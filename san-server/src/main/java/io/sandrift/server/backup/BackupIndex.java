@@ -106,17 +106,20 @@ public final class BackupIndex {
 
   /**
    * Whether the target has the backups of all volumes that were backed up together with this one,
-   * and still belong with it.
+   * and still belong with it. It never has for a group that was too large for one job.
    */
   boolean isComplete(BackupRoot backup) {
-    return backup.group().stream()
-        .allMatch(
-            other ->
-                other.equals(backup.name())
-                    || Collections.binarySearch(
-                            namesOf(other.volume()), other, Comparator.comparing(BackupName::id))
-                        >= 0
-                    || hasContinuedWithout(other.volume(), backup));
+    return backup.group().size() <= Backups.MAX_VOLUMES_AT_ONCE
+        && backup.group().stream()
+            .allMatch(
+                other ->
+                    other.equals(backup.name())
+                        || Collections.binarySearch(
+                                namesOf(other.volume()),
+                                other,
+                                Comparator.comparing(BackupName::id))
+                            >= 0
+                        || hasContinuedWithout(other.volume(), backup));
   }
 
   /**
@@ -154,9 +157,15 @@ public final class BackupIndex {
    * Builds the record of related backups for a volume's new backup. It searches the target for
    * other volumes of the same name only if the previous backup hasn't done so under that name,
    * since a volume that gets the name later does its own search.
+   *
+   * @param group the ids of the volumes that belong together, with this backup's
    */
   RelatedBackups relatives(
-      BackupJob job, BackupName backup, String name, @Nullable BackupRoot previous, String origin) {
+      List<String> group,
+      BackupName backup,
+      String name,
+      @Nullable BackupRoot previous,
+      String origin) {
     RelatedBackups known =
         previous == null || !previous.volumeName().equals(name) ? null : previous.relatives();
     Stream<String> others =
@@ -169,9 +178,7 @@ public final class BackupIndex {
         .limit(MAX_NAMESAKES)
         .forEach(id -> newest(namesOf(id)).ifPresent(its -> namesakes.put(id, its.sequence())));
     return new RelatedBackups(
-        job.parts().size() == 1
-            ? List.of()
-            : job.parts().stream().map(BackupJob.Part::volume).toList(),
+        group.size() == 1 ? List.of() : group,
         namesakes,
         RelatedBackups.suffixesOf(namesOf(backup.volume())));
   }

@@ -143,6 +143,11 @@ public record BackupJob(
     return progress.note().startsWith(WAITING);
   }
 
+  /** The ids of its parts' volumes. */
+  List<String> volumes() {
+    return parts.stream().map(Part::volume).toList();
+  }
+
   boolean concerns(String volume) {
     return parts.stream().anyMatch(part -> part.volume().equals(volume));
   }

@@ -55,7 +55,8 @@ public final class Backups implements AutoCloseable {
             tables,
             targets,
             Map.of(
-                BackupJob.Kind.CREATE, new CreateBackupTask(host, tables, targets, snapshots),
+                BackupJob.Kind.CREATE,
+                    new CreateBackupTask(host, tables, targets, health, snapshots),
                 BackupJob.Kind.RESTORE, restore,
                 BackupJob.Kind.FOLLOW, restore,
                 BackupJob.Kind.VERIFY, new VerifyTask(host, tables),

@@ -54,14 +54,24 @@ final class CreateBackupTask implements BackupJobTask {
    */
   static final String NO_INTACT_BACKUP = "none";
 
+  private static final String GROUP_TOO_LARGE =
+      "the group has more than %d volumes, so their backups are from different instants; divide it with the label consistency-group"
+          .formatted(Backups.MAX_VOLUMES_AT_ONCE);
+
   private final BackupContext host;
   private final BackupTables tables;
   private final BackupTargets targets;
+  private final BackupHealth health;
   private final JobSnapshots snapshots;
   private final Map<TargetLocation, BucketListing> listings = new ConcurrentHashMap<>();
 
   CreateBackupTask(
-      BackupContext host, BackupTables tables, BackupTargets targets, JobSnapshots snapshots) {
+      BackupContext host,
+      BackupTables tables,
+      BackupTargets targets,
+      BackupHealth health,
+      JobSnapshots snapshots) {
+    this.health = health;
     this.host = host;
     this.tables = tables;
     this.targets = targets;
@@ -74,6 +84,7 @@ final class CreateBackupTask implements BackupJobTask {
     targets.writable(target.name());
     repository.requireWriter(targets.cluster());
     BackupJob begun = control.job();
+    List<String> group = groupOf(begun);
     List<BackupJob.Part> due =
         begun.parts().stream().filter(part -> isNeeded(begun, part, begun.order().at())).toList();
     List<BackupJob.Part> parts =
@@ -89,7 +100,7 @@ final class CreateBackupTask implements BackupJobTask {
         continue;
       }
       try {
-        backUp(control, target, repository, part, threads);
+        backUp(control, target, repository, part, group, threads);
       } catch (BackupException | LineageException | CatalogException | RetryJobException e) {
         if (!isScheduledGroup(begun)) {
           throw e;
@@ -102,7 +113,9 @@ final class CreateBackupTask implements BackupJobTask {
     BackupJob job = control.job();
     BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
     List<BackupJob.Part> done = job.parts().stream().filter(BackupJob.Part::done).toList();
-    done.forEach(part -> record(job, target, index, part.volume()));
+    boolean isSplit = group.size() > job.parts().size();
+    BackupStatus.Failure flaw = isSplit ? failure(job, GROUP_TOO_LARGE) : null;
+    done.forEach(part -> record(job, target, index, part.volume(), flaw));
     waitOrReport(job, failures);
     if (job.order().by().isEmpty() && !done.isEmpty() && host.clock().doubt().isEmpty()) {
       new ScheduledExpiry(host, tables, job, target, repository)
@@ -112,7 +125,17 @@ final class CreateBackupTask implements BackupJobTask {
       throw BackupException.conflict(
           String.valueOf(failures.values().iterator().next().getMessage()));
     }
+    if (isSplit) {
+      throw BackupException.conflict(GROUP_TOO_LARGE);
+    }
     control.conclude("");
+  }
+
+  /** See {@link BackupCoverage#belongingWith}. */
+  private List<String> groupOf(BackupJob job) {
+    return job.order().by().isEmpty()
+        ? BackupCoverage.belongingWith(job, health.coverages(), host.prefixes().get())
+        : job.volumes();
   }
 
   private static boolean isScheduledGroup(BackupJob job) {
@@ -146,10 +169,13 @@ final class CreateBackupTask implements BackupJobTask {
     failures.forEach((part, cause) -> noteFailure(job, part, String.valueOf(cause.getMessage())));
   }
 
+  private BackupStatus.Failure failure(BackupJob job, String reason) {
+    return new BackupStatus.Failure(
+        host.clock().instant(), Words.shortened(reason, 600), job.order().by().isEmpty());
+  }
+
   private void noteFailure(BackupJob job, BackupJob.Part part, String reason) {
-    BackupStatus.Failure failure =
-        new BackupStatus.Failure(
-            host.clock().instant(), Words.shortened(reason, 600), job.order().by().isEmpty());
+    BackupStatus.Failure failure = failure(job, reason);
     tables.changeStatus(
         job.order().target(),
         part.volume(),
@@ -224,6 +250,7 @@ final class CreateBackupTask implements BackupJobTask {
       BackupTarget target,
       Repository repository,
       BackupJob.Part part,
+      List<String> group,
       Executor threads) {
     BackupJob job = control.job();
     Volume volume = volume(job, part);
@@ -298,7 +325,7 @@ final class CreateBackupTask implements BackupJobTask {
                   coverage.status().notes().origin(),
                   amounts,
                   index.relatives(
-                      job, name, volumeName, previous, coverage.status().notes().origin())));
+                      group, name, volumeName, previous, coverage.status().notes().origin())));
       repository.requireWriter(targets.cluster());
       control.save(current(control, part).settledOn(top));
       registration.commit(root);
@@ -523,8 +550,17 @@ final class CreateBackupTask implements BackupJobTask {
         RestoredAccess.rulesOf(list));
   }
 
-  /** Notes the new backup in its volume's status. */
-  private void record(BackupJob job, BackupTarget target, BackupIndex index, String volume) {
+  /**
+   * Notes the new backup in its volume's status.
+   *
+   * @param flaw why it counts as failed all the same; null if it doesn't
+   */
+  private void record(
+      BackupJob job,
+      BackupTarget target,
+      BackupIndex index,
+      String volume,
+      BackupStatus.@Nullable Failure flaw) {
     Set<String> ids =
         index.namesOf(volume).stream().map(BackupName::id).collect(Collectors.toSet());
     boolean isScheduled = job.order().by().isEmpty();
@@ -532,10 +568,13 @@ final class CreateBackupTask implements BackupJobTask {
       tables.changeStatus(
           target.name(),
           volume,
-          before ->
-              before
-                  .made(new BackupStatus.Newest(job.id(), root.taken()), isScheduled)
-                  .with(before.verified().retaining(ids::contains)));
+          before -> {
+            BackupStatus made =
+                before
+                    .made(new BackupStatus.Newest(job.id(), root.taken()), isScheduled)
+                    .with(before.verified().retaining(ids::contains));
+            return flaw == null ? made : made.failed(flaw);
+          });
     }
   }
 

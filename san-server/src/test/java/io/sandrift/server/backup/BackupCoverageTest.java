@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupCoverageTest {
 
@@ -118,17 +120,21 @@ class BackupCoverageTest {
     assertThat(BackupCoverage.groups(all, List.of())).map(List::size).containsExactly(64, 1);
   }
 
-  @Test
-  void onlyAGroupThatIsSplitGetsAWarning() {
+  @ParameterizedTest
+  @CsvSource({"64, 1", "65, 65", "200, 65"})
+  void onlyAGroupThatIsTooLargeAddsVolumesToThoseOfAJob(int members, int expected) {
     List<BackupCoverage> all =
-        IntStream.range(0, 129)
+        IntStream.range(0, 2 * members)
             .mapToObj(n -> labelled("v" + n, Map.of("consistency-group", "shop" + n % 2)))
             .toList();
+    BackupJob job =
+        BackupJob.queued(
+            new BackupJob.Order(BackupJob.Kind.CREATE, "nas", "", NINE, 0, false),
+            List.of(BackupJob.Part.of(all.get(all.size() - 1).volume(), null)));
 
-    assertThat(BackupCoverage.splitGroups(all, List.of()))
-        .singleElement()
-        .asString()
-        .contains("'v0' has 65 volumes");
+    assertThat(BackupCoverage.belongingWith(job, all, List.of()))
+        .hasSize(expected)
+        .containsAll(job.volumes());
   }
 
   private static BackupCoverage labelled(String name, Map<String, String> labels) {

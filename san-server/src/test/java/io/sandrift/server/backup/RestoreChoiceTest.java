@@ -82,7 +82,9 @@ class RestoreChoiceTest {
                 Json.MAPPER.createArrayNode(),
                 origin,
                 null,
-                isEarlierVersion ? null : index.relatives(job, backup, name, previous, origin)));
+                isEarlierVersion
+                    ? null
+                    : index.relatives(job.volumes(), backup, name, previous, origin)));
     repository.write(root, Instant.EPOCH, Runnable::run);
     return root;
   }

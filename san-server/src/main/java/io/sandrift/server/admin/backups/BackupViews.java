@@ -49,7 +49,6 @@ final class BackupViews {
 
   BackupStatusView status(Instant now) {
     BackupHealth health = backups.health();
-    List<String> warnings = health.warnings();
     return new BackupStatusView(
         backups.targets().all().stream().map(target -> target(target, null)).toList(),
         backups.schedules().stream().map(this::schedule).toList(),
@@ -59,8 +58,7 @@ final class BackupViews {
         backups.restores().standbys().stream()
             .map(standby -> standby(standby, standby.applied(), null))
             .toList(),
-        jobs(backups.jobs().stream().filter(job -> !job.hasEnded()).toList()),
-        warnings.isEmpty() ? null : warnings);
+        jobs(backups.jobs().stream().filter(job -> !job.hasEnded()).toList()));
   }
 
   static List<BackupJobView> jobs(List<BackupJob> jobs) {

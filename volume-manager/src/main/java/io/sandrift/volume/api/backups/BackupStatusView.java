@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param paused the standby volumes of mirrors, whose schedules start at the promotion
  * @param withoutBackup the names of the volumes that have no backup
  * @param jobs those that haven't ended
- * @param warnings about groups that are too large; null for none
  */
 @AnswerOf("GET /v1/backups")
 public record BackupStatusView(
@@ -22,8 +21,7 @@ public record BackupStatusView(
     List<Coverage> paused,
     List<String> withoutBackup,
     List<StandbyView> standbys,
-    List<BackupJobView> jobs,
-    @Nullable List<String> warnings) {
+    List<BackupJobView> jobs) {
 
   /**
    * A volume's schedules at one target, and its newest backup there.

@@ -69,7 +69,6 @@ final class BackupReportCommands {
                 "the collection at '" + target.name() + "' has failed: " + target.lastError());
           }
         }
-        shared.warnAll(status.value().warnings());
         shared.section(jobs(status.value()));
       }
     }
