@@ -100,22 +100,6 @@ final class RestoredAccess {
     return closed.rules().size() < AccessList.MAX_RULES ? closed.with(rule) : closed;
   }
 
-  /**
-   * Guesses which rules of a list came from the source, where that wasn't recorded. In a list that
-   * was changed, only those that allow what the source now denies count as the source's.
-   */
-  static List<BackupRoot.Rule> presumablyInherited(
-      AccessList list, boolean wasChanged, List<BackupRoot.Rule> now) {
-    return rulesOf(list).stream()
-        .filter(
-            rule ->
-                !wasChanged
-                    || (rule.allow()
-                        && now.contains(
-                            new BackupRoot.Rule(false, rule.initiator(), rule.network()))))
-        .toList();
-  }
-
   static List<BackupRoot.Rule> rulesOf(AccessList list) {
     return list.rules().stream()
         .map(rule -> new BackupRoot.Rule(rule.isAllowed(), rule.initiator(), rule.network()))

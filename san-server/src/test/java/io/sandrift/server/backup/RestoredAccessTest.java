@@ -53,7 +53,7 @@ class RestoredAccessTest {
   void aChangedListWithoutARecordLosesWhatTheSourceDenies() {
     AccessList own = list(allow("denied"), allow("local"));
 
-    assertThat(RestoredAccess.presumablyInherited(own, true, List.of(deny("denied"))))
+    assertThat(StandbyAdoption.presumablyInherited(own, true, List.of(deny("denied"))))
         .containsExactly(allow("denied"));
   }
 
