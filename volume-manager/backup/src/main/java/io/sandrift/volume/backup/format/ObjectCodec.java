@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Hashes, compresses and encrypts the content of backup objects, and reverses that. Safe for all
  * threads.
  *
- * <p>One key should encrypt no more than about 2^32 objects. That is 4 PiB of pieces sent, deleted
- * ones included.
+ * <p>The nonces are random; docs/reference/backup-format.md has the odds of a repeated one.
  */
 final class ObjectCodec {
 
