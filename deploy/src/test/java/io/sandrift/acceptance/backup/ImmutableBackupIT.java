@@ -8,11 +8,14 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
+import io.sandrift.client.BlockDevice;
 import io.sandrift.load.Ports;
 import io.sandrift.load.Program;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.TargetLocation;
 import io.sandrift.volume.backup.target.VersionedStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -294,6 +297,31 @@ class ImmutableBackupIT {
       assertThat(dashboard.act("restore-backup", "way=into", "into=shown").outcome())
           .contains("shown:before-restore-1");
     }
+  }
+
+  /** So many pieces are looked for in a list of the bucket's versions. */
+  @Test
+  void aFirstImmutableBackupSendsAPieceAgainThatWasLostBefore() throws Exception {
+    int pieces = 120;
+    site.run("volume create listed --partitions 1 --size " + pieces + "MiB");
+    try (BlockDevice device = site.mount("listed")) {
+      for (int piece = 0; piece < pieces; piece++) {
+        device.write((long) piece * MIB, ByteBuffer.allocate(4096).putInt(0, piece + 1));
+      }
+    }
+    site.run(add("listed", "locked"));
+    backUp("listed", "listed");
+    VersionedStore store = store("listed", "locked");
+    String key = Files.readString(files.resolve("key")).strip();
+    Repository repository = Repository.find(store, key, Repository.Retry.NEVER).orElseThrow();
+    String hash = repository.hash(ByteBuffer.allocate(MIB).putInt(0, 7).array());
+    String lost = store.list("data/" + hash.substring(0, 2) + "/" + hash, "").names().get(0);
+    store.versionsOf(lost).forEach(store::erase);
+    site.run(add("listed", "locked") + " --immutable-for 30d");
+
+    backUp("listed", "listed");
+
+    assertThat(store.exists(lost)).isTrue();
   }
 
   @Test
