@@ -134,6 +134,35 @@ class RawCopiesIT {
     assertThat(admin("snapshot list %s", db)).doesNotContain("temporary");
   }
 
+  /** The running export began first, so its snapshot is as old as the one that goes. */
+  @Test
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  void theServersDeleteTheSnapshotOfAKilledExportButNotThatOfARunningOne() throws Exception {
+    String other = create();
+    Process running = startStalledExport(other);
+    try {
+      startStalledExport(db).destroyForcibly().waitFor();
+
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInterval(Duration.ofSeconds(2))
+          .until(() -> !admin("snapshot list %s", db).contains("temporary"));
+      assertThat(admin("snapshot list %s", other)).contains("temporary");
+    } finally {
+      running.destroyForcibly().waitFor();
+    }
+  }
+
+  /** The export waits for a reader of its pipe. */
+  private Process startStalledExport(String volume) throws Exception {
+    Tool.run(Sandrift.DEADLINE, "mkfifo", files.resolve(volume).toString()).expectSuccess();
+    Process export = Sandrift.start(words("export " + volume + " --to ./" + volume));
+    await()
+        .atMost(Sandrift.DEADLINE)
+        .until(() -> admin("session list %s", "-o json").contains(volume + ":temporary"));
+    return export;
+  }
+
   @Test
   void aLiveExportWithoutASnapshotFailsIfAHostWrites() throws Exception {
     String user = admin("user create %s --role operator -o json", "ann");

@@ -3,9 +3,11 @@ package io.sandrift.server.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AuditLog;
+import io.sandrift.server.admin.snapshots.TargetSessions;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.CloneCopier;
+import io.sandrift.server.hosting.snapshot.AbandonedExports;
 import io.sandrift.server.hosting.snapshot.SnapshotSweeper;
 import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.monitoring.audit.AuditJson;
@@ -130,6 +132,8 @@ record JobsStage(
         .add(
             new SnapshotSweeper(
                 volumes.upkeep().snapshots().holds(),
+                new AbandonedExports(
+                    new TargetSessions(distribution.lists())::isUnused, System::nanoTime),
                 volumes.catalogCache(),
                 storage.self(),
                 cluster.membership()::members))

@@ -34,6 +34,16 @@ public final class TargetSessions {
     return clients(survey(target), target).size();
   }
 
+  /** Whether all servers say that the target has no session. */
+  public boolean isUnused(String target) {
+    try {
+      ClusterSessions survey = survey(target);
+      return survey.silent().isEmpty() && clients(survey, target).isEmpty();
+    } catch (Problem unanswered) {
+      return false;
+    }
+  }
+
   /**
    * Returns the initiator's name for each of the volume's sessions.
    *

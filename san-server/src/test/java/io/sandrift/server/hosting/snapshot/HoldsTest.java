@@ -34,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A volume "db" has the snapshot "monday". */
 @Tag("S11")
@@ -54,6 +56,9 @@ class HoldsTest {
   private final Trash trash =
       new Trash(
           transitions, lineages, catalogCache, Duration.ofDays(1), () -> {}, id -> {}, List::of);
+  private boolean hasSession;
+  private long nanos;
+  private final AbandonedExports exports = new AbandonedExports(target -> !hasSession, () -> nanos);
   private Volume db;
 
   @BeforeEach
@@ -186,9 +191,44 @@ class HoldsTest {
     assertThat(snapshots()).contains("backup-1");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSweeperDeletesTheSnapshotOfAKilledExport(boolean isPublished) {
+    takeForExport(isPublished);
+
+    sweepUntilTheTimeout();
+
+    assertThat(snapshots()).containsExactly("monday");
+  }
+
+  @Test
+  void anExportThatHasLoggedInAgainKeepsItsSnapshot() {
+    takeForExport(true);
+    sweep();
+    hasSession = true;
+    sweepUntilTheTimeout();
+
+    hasSession = false;
+    sweep();
+
+    assertThat(snapshots()).hasSize(2);
+  }
+
+  private void takeForExport(boolean isPublished) {
+    SnapshotName name = SnapshotName.forExport(db.name());
+    take(name, "");
+    lineages.publish(name, isPublished);
+  }
+
+  private void sweepUntilTheTimeout() {
+    sweep();
+    nanos += AbandonedExports.TIMEOUT.toNanos();
+    sweep();
+  }
+
   private void sweep() {
     try (SnapshotSweeper sweeper =
-        new SnapshotSweeper(holds, catalogCache, SERVERS.get(0), List::of)) {
+        new SnapshotSweeper(holds, exports, catalogCache, SERVERS.get(0), List::of)) {
       sweeper.sweep();
     }
   }
