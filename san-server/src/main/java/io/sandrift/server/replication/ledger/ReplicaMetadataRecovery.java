@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.replication.protocol.CutOffReplicas;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -149,7 +148,7 @@ final class ReplicaMetadataRecovery {
           unsure++;
         } else if (hasLostWrites) {
           // Even where all data were durable, their checksums may not have been.
-          record = record.with(CutOffReplicas.NONE);
+          record = record.with(record.cutOff().afterPowerCut());
         }
         if (!record.equals(records.record(number))) {
           long move = records.move(number);

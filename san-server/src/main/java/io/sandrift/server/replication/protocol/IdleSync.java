@@ -91,6 +91,11 @@ public final class IdleSync {
       isExpedited = false;
       isSyncing = true;
       idleSince = now;
+      // A clean replica reports no loss after a power cut, so this sync counts as a flush.
+      replicas.stream()
+          .map(Replica::copy)
+          .filter(copy -> !copy.isFlushed())
+          .forEach(TrackedStorage::noteWriteOrFlush);
       if (rules.has(SafetyRule.COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN)) {
         disk.sync(isDone -> synced(isDone, activity, rules));
       } else {

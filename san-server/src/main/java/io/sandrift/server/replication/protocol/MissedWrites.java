@@ -1,11 +1,12 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.CutOffReplicas.Fact;
 import io.sandrift.server.replication.protocol.SalvagedRange.Unchanged;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.partition.PartitionState;
+import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +18,8 @@ import java.util.Set;
  * <p>The resync bitmap is too coarse for that: it works by grains, and includes the writes of a
  * replica's last minute in sync. This record is exact. It covers the replicas that fell out of sync
  * during this primary's term or with its takeover, and is discarded when the term ends. What it
- * shows of unverified blocks is therefore stored: at once as the {@link CutOffReplicas}, and then
- * {@linkplain SalvagedRange#withhold with each block}, which also lasts through a power cut.
+ * shows is therefore stored: at once for the whole partition, as the {@link CutOffReplicas}, and
+ * then {@linkplain SalvagedRange#withhold with each unverified block}.
  */
 final class MissedWrites {
 
@@ -29,20 +30,10 @@ final class MissedWrites {
   private final Map<ServerId, ChangedBlocks> missed = new HashMap<>();
 
   /**
-   * The replicas that fell out of sync when this one took over after its own power cut. Only
-   * flushed writes must survive that.
-   */
-  private final Set<ServerId> cutOff = new HashSet<>();
-
-  /**
    * @param replaced the set before the takeover
-   * @param hasLostPower whether this replica was unsure at its takeover
    */
-  MissedWrites(Replica replica, List<ServerId> replaced, boolean hasLostPower) {
+  MissedWrites(Replica replica, List<ServerId> replaced) {
     this.replica = replica;
-    if (hasLostPower) {
-      cutOff.addAll(replaced);
-    }
     follow(replaced, replica.entry());
   }
 
@@ -51,7 +42,33 @@ final class MissedWrites {
     setBefore.forEach(server -> missed.put(server, new ChangedBlocks()));
     missed.keySet().removeAll(entry.inSync());
     missed.keySet().retainAll(entry.replicas());
-    cutOff.retainAll(missed.keySet());
+  }
+
+  /**
+   * Returns what a replica's record is to say once these servers are out of sync too.
+   *
+   * @param haveAllWrites false if a write in flight may not have reached them
+   */
+  static CutOffReplicas cutOff(Replica replica, List<ServerId> removed, boolean haveAllWrites) {
+    PartitionState entry = replica.entry();
+    CutOffReplicas known =
+        replica
+            .copy()
+            .record()
+            .cutOff()
+            .only(entry.replicas().stream().filter(entry::isBehind).toList());
+    ReplicaStorage store = replica.store();
+    // Otherwise the marks show as much.
+    boolean isNeeded =
+        !removed.isEmpty()
+            && (replica.copy().record().isUnsure()
+                || store.mayHaveUnverified()
+                || !store.marks().isEmpty());
+    Set<Fact> facts = EnumSet.of(Fact.HAS_STALE_BLOCKS);
+    if (haveAllWrites) {
+      facts.add(Fact.HAS_MISSED_NOTHING);
+    }
+    return known.with(removed, isNeeded ? facts : Set.of());
   }
 
   /** To be called when a write ends, before its range is released. */
@@ -84,9 +101,13 @@ final class MissedWrites {
   private boolean isRecordedAsCurrent(ServerId server, Block block) {
     return switch (block.unchanged) {
       case SINCE_ALL_WERE_IN_SYNC -> true;
-      case SINCE_POWER_CUT -> replica.copy().record().cutOff().contains(server);
-      case UNKNOWN -> false;
+      case SINCE_POWER_CUT -> isRecorded(Fact.HAS_STALE_BLOCKS, server);
+      case UNKNOWN -> isRecorded(Fact.HAS_MISSED_NOTHING, server);
     };
+  }
+
+  private boolean isRecorded(Fact fact, ServerId server) {
+    return replica.copy().record().cutOff().holds(fact, server);
   }
 
   /**
@@ -132,7 +153,9 @@ final class MissedWrites {
         return Recency.UNKNOWN;
       }
     }
-    return record.isUnsure() && !cutOff.contains(server) ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
+    return record.isUnsure() && !isRecorded(Fact.MAY_LOSE_UNFLUSHED, server)
+        ? Recency.FLUSHED
+        : Recency.ACKNOWLEDGED;
   }
 
   /** Whether a member's marks show that it hasn't changed a grain since it equalled the other's. */

@@ -916,9 +916,20 @@ public final class PrimaryRole {
       grownAt = entry.epoch();
     }
     missed.follow(before.inSync(), entry);
+    saveCutOff(before.inSync().stream().filter(entry::isBehind).toList());
     awaited.follow(entry);
     membership.adopt(entry);
     changed();
+  }
+
+  private void saveCutOff(List<ServerId> removed) {
+    boolean haveAllWrites =
+        writes.size() == 0 && requests.stream().allMatch(request -> request.syncs == null);
+    ReplicaRecord record = replica.copy().record();
+    CutOffReplicas cutOff = MissedWrites.cutOff(replica, removed, haveAllWrites);
+    if (!cutOff.equals(record.cutOff())) {
+      replica.copy().save(record.with(cutOff), () -> {});
+    }
   }
 
   /** Another replica leads, or is about to. Unanswered requests must be retried elsewhere. */

@@ -139,7 +139,7 @@ public final class Replica {
       entry.inSync().forEach(server -> others.put(server, List.of()));
       others.remove(self());
       role = Role.TAKING_OVER;
-      lead(others, false, new MissedWrites(this, List.of(), false));
+      lead(others, false, new MissedWrites(this, List.of()));
     }
   }
 
@@ -492,7 +492,7 @@ public final class Replica {
    */
   private void prepare(Takeover mine) {
     secondary.becamePrimary(entry.epoch());
-    copy.whenQuiet(step(mine, () -> recordLead(mine)));
+    copy.whenAllReported(step(mine, () -> recordLead(mine)));
   }
 
   /**
@@ -514,9 +514,9 @@ public final class Replica {
       // The entry records the possible loss of writes, so it is saved before the record's unsure
       // flag is cleared.
       environment()
-          .saveEntry(partition, step(mine, () -> copy.leads(entry.epoch(), mine.removed(), open)));
+          .saveEntry(partition, step(mine, () -> copy.leads(entry.epoch(), mine.cutOff(), open)));
     } else {
-      copy.leads(entry.epoch(), mine.removed(), () -> {});
+      copy.leads(entry.epoch(), mine.cutOff(), () -> {});
       open.run();
     }
   }

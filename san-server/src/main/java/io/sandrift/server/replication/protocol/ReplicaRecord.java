@@ -8,7 +8,7 @@ package io.sandrift.server.replication.protocol;
  * @param cleared the epoch at which its marks were last cleared
  * @param isUnsure whether acknowledged writes may be missing, after a power cut or a failed sync;
  *     true until the replica has resynced again
- * @param cutOff of use only to this replica, and so never sent; every other change empties it
+ * @param cutOff of use only to this replica, and so never sent; a resync or a clearing empties it
  */
 public record ReplicaRecord(long member, long cleared, boolean isUnsure, CutOffReplicas cutOff) {
 
@@ -58,6 +58,6 @@ public record ReplicaRecord(long member, long cleared, boolean isUnsure, CutOffR
   }
 
   public ReplicaRecord unsure() {
-    return new ReplicaRecord(member, cleared, true);
+    return new ReplicaRecord(member, cleared, true, cutOff.afterPowerCut());
   }
 }

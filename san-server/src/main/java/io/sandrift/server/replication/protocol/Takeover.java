@@ -71,6 +71,7 @@ final class Takeover {
   private boolean isResumed;
   private boolean isInvited;
   private boolean isChanging;
+  private boolean hasSavedCutOff;
 
   /** Whether the partition may have had writes that weren't durable; null until it is known. */
   private @Nullable Boolean hadCachedWrites;
@@ -177,12 +178,18 @@ final class Takeover {
 
   /** The record for the term that follows, once the entry is written. */
   MissedWrites missedWrites() {
-    return new MissedWrites(replica, replaced, isUnsure);
+    return new MissedWrites(replica, replaced);
   }
 
-  /** The replicas that have fallen out of sync with this takeover, once the entry is written. */
-  List<ServerId> removed() {
-    return replaced.stream().filter(replica.entry()::isBehind).toList();
+  /** What the replica's record is to say, once the entry is written. */
+  CutOffReplicas cutOff() {
+    return cutOff(replica.entry().inSync(), true);
+  }
+
+  private CutOffReplicas cutOff(List<ServerId> set, boolean haveAllWrites) {
+    List<ServerId> removed = replaced.stream().filter(server -> !set.contains(server)).toList();
+    CutOffReplicas cutOff = MissedWrites.cutOff(replica, removed, haveAllWrites);
+    return isUnsure ? cutOff.afterReportedLoss() : cutOff;
   }
 
   boolean isResumed() {
@@ -275,6 +282,14 @@ final class Takeover {
     PartitionState entry = replica.entry();
     List<ServerId> set = new ArrayList<>(List.of(replica.self()));
     entry.inSync().stream().filter(settled::containsKey).forEach(set::add);
+    if (!hasSavedCutOff
+        && set.size() < replaced.size()
+        && (isUnsure || replica.store().mayHaveUnverified())) {
+      saveCutOff(set);
+      if (isChanging) {
+        return;
+      }
+    }
 
     wanted = nextEntry(record, set);
     if (entry.isBlank()
@@ -293,6 +308,17 @@ final class Takeover {
               changeFrom = replica.now() + RETRY_INTERVAL;
               found.ifPresent(replica::learn);
             });
+  }
+
+  /**
+   * Stores who is in sync before the new entry hides that, in case this process ends in between.
+   * Until the entry is written, the old primary may still complete its writes without them.
+   */
+  private void saveCutOff(List<ServerId> set) {
+    hasSavedCutOff = true;
+    isChanging = true;
+    TrackedStorage copy = replica.copy();
+    copy.save(copy.record().with(cutOff(set, unfinished.isEmpty())), () -> isChanging = false);
   }
 
   private PartitionState nextEntry(ReplicaRecord record, List<ServerId> set) {

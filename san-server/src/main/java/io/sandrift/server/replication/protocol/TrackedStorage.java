@@ -1,13 +1,14 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.CutOffReplicas.Fact;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Wraps a replica's local storage to count its writes in flight, remember a failed sync, and cache
- * its {@link ReplicaRecord}.
+ * its {@link ReplicaRecord}. No write or sync ends while the stored record says that another
+ * replica {@linkplain Fact#HAS_MISSED_NOTHING has missed nothing}.
  */
 final class TrackedStorage {
 
@@ -16,6 +17,11 @@ final class TrackedStorage {
   private List<Runnable> whenQuiet = new ArrayList<>();
   private ReplicaRecord record;
   private int writing;
+
+  /** The saves in progress that may revoke {@link Fact#HAS_MISSED_NOTHING}. */
+  private int revoking;
+
+  private List<Runnable> whenRevoked = new ArrayList<>(0);
   private long writes;
   private long syncedWrites;
 
@@ -33,7 +39,34 @@ final class TrackedStorage {
   void write(Range range, Content content, Consumer<ReplicaStorage.Written> then) {
     writing++;
     writes++;
-    copy.write(range, content, written -> ended(() -> then.accept(written)));
+    if (!(content instanceof SalvagedRange)) {
+      noteWriteOrFlush();
+    }
+    copy.write(
+        range,
+        content,
+        written -> ended(() -> report(written, written == ReplicaStorage.Written.DONE, then)));
+  }
+
+  /** Records that the replicas which are out of sync miss a write or a flush. */
+  void noteWriteOrFlush() {
+    if (record.cutOff().holdsForAny(Fact.HAS_MISSED_NOTHING)) {
+      save(record.with(record.cutOff().afterWriteOrFlush()), () -> {});
+    }
+  }
+
+  /** A failure doesn't wait for the record, since that disk may never store it. */
+  private <T> void report(T result, boolean isDone, Consumer<T> then) {
+    if (isDone && revoking > 0) {
+      whenRevoked.add(() -> then.accept(result));
+    } else {
+      then.accept(result);
+    }
+  }
+
+  /** As {@link #whenQuiet}, but the writes have also been reported as ended. */
+  void whenAllReported(Runnable then) {
+    whenQuiet(() -> report(true, !whenRevoked.isEmpty(), same -> then.run()));
   }
 
   /** Until its record is revoked, an abandoned write counts as in flight. */
@@ -67,6 +100,7 @@ final class TrackedStorage {
    */
   void sync(Consumer<Boolean> then) {
     long ended = writes - writing;
+    noteWriteOrFlush();
     copy.sync(
         isDone -> {
           hasFailed = !isDone;
@@ -75,7 +109,7 @@ final class TrackedStorage {
             // Don't wait for the save: the disk has just failed, and may never complete it.
             save(record.unsure(), () -> {});
           }
-          then.accept(isDone);
+          report(isDone, isDone, then);
         });
   }
 
@@ -102,10 +136,8 @@ final class TrackedStorage {
     saveInSync(record.inSync(epoch, sourceCleared), then);
   }
 
-  /** The same for a new primary, whose takeover has removed these replicas from the set. */
-  void leads(long epoch, List<ServerId> removed, Runnable then) {
-    CutOffReplicas cutOff =
-        copy.mayHaveUnverified() ? record.cutOff().with(removed) : record.cutOff();
+  /** The same for a new primary, whose takeover may have removed replicas from the set. */
+  void leads(long epoch, CutOffReplicas cutOff, Runnable then) {
     saveInSync(record.inSync(epoch, 0).with(cutOff), then);
   }
 
@@ -136,7 +168,20 @@ final class TrackedStorage {
   }
 
   void save(ReplicaRecord newRecord, Runnable then) {
+    boolean revokes =
+        record.cutOff().holdsForAny(Fact.HAS_MISSED_NOTHING)
+            && !record.cutOff().equals(newRecord.cutOff());
     record = newRecord;
-    copy.save(newRecord, then);
+    revoking += revokes ? 1 : 0;
+    copy.save(
+        newRecord,
+        () -> {
+          if (revokes && --revoking == 0) {
+            List<Runnable> waiting = whenRevoked;
+            whenRevoked = new ArrayList<>(0);
+            waiting.forEach(Runnable::run);
+          }
+          then.run();
+        });
   }
 }

@@ -8,12 +8,12 @@ import io.sandrift.server.store.StoreDamage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -28,15 +28,12 @@ import org.slf4j.LoggerFactory;
 final class UnverifiedBlockResolver {
 
   private static final Logger LOG = LoggerFactory.getLogger(UnverifiedBlockResolver.class);
-  private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final StoreDamage damage;
   private final HostedLineages volumes;
   private final BiConsumer<VolumeId, List<DamagedRange>> repair;
   private final BooleanSupplier isStopping;
-  private long retryNanos = SHORTEST_RETRY_NANOS;
-  private long dueNanos = System.nanoTime();
+  private final ResolverSchedule schedule;
 
   UnverifiedBlockResolver(
       StoreDamage damage,
@@ -47,6 +44,9 @@ final class UnverifiedBlockResolver {
     this.volumes = volumes;
     this.repair = repair;
     this.isStopping = isStopping;
+    this.schedule =
+        new ResolverSchedule(
+            id -> volumes.mapOf(id).map(PartitionMap::version).orElse(-1), System.nanoTime());
   }
 
   /**
@@ -56,7 +56,7 @@ final class UnverifiedBlockResolver {
   boolean poll() {
     if (damage.unverifiedBlocks() > 0
         && !damage.hasUnchecked()
-        && System.nanoTime() - dueNanos >= 0) {
+        && schedule.beginIfDue(System.nanoTime())) {
       try {
         for (VolumeId id : volumes.known().ids()) {
           resolve(id);
@@ -65,20 +65,19 @@ final class UnverifiedBlockResolver {
         FaultHandler.reportIfBug("Checking unverified blocks", e);
         LOG.warn("Unverified blocks are checked later: {}", e.toString());
       }
-      dueNanos = System.nanoTime() + retryNanos;
-      retryNanos = Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
+      schedule.ended(System.nanoTime());
     }
     boolean hasDoubts = damage.unverifiedBlocks() > 0;
     if (!hasDoubts) {
       // A move or a scrub may bring new ones.
-      retryNanos = SHORTEST_RETRY_NANOS;
-      dueNanos = System.nanoTime();
+      schedule.reset(System.nanoTime());
     }
     return hasDoubts;
   }
 
   private void resolve(VolumeId id) throws StoreException {
     for (long unit : isStopping.getAsBoolean() ? Set.<Long>of() : damage.unverifiedUnits(id)) {
+      schedule.tries(id);
       PartitionState entry =
           volumes.mapOf(id).map(map -> map.entry((int) (unit % map.size()))).orElse(null);
       if (entry != null && isWorthAsking(id, entry) && !isStopping.getAsBoolean()) {

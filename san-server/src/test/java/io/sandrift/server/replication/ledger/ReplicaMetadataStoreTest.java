@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.CutOffReplicas;
+import io.sandrift.server.replication.protocol.CutOffReplicas.Fact;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -33,7 +36,7 @@ class ReplicaMetadataStoreTest {
   private static final VolumeId VOLUME = VolumeId.random();
   private static final ReplicaRecord RECORD = new ReplicaRecord(7, 5, false);
   private static final ReplicaRecord WITH_CUT_OFF =
-      RECORD.with(new CutOffReplicas(List.of(11, -12, 13)));
+      RECORD.with(new CutOffReplicas(List.of(9, -15, 17)));
 
   private final ScriptedDrive files = new ScriptedDrive();
   private final AtomicBoolean isStoreHealthy = new AtomicBoolean(true);
@@ -99,7 +102,7 @@ class ReplicaMetadataStoreTest {
   }
 
   @Test
-  void aPowerCutForgetsTheCutOffReplicasEvenOfACleanVolume() throws IOException {
+  void aPowerCutForgetsReplicasThatHaveMissedWritesEvenOfACleanVolume() throws IOException {
     saveAndMark();
     ledger.volume(VOLUME, 1024).setClean();
     Durably.save(partition(0), WITH_CUT_OFF);
@@ -107,6 +110,22 @@ class ReplicaMetadataStoreTest {
     reboot();
 
     assertThat(partition(0).record()).isEqualTo(RECORD);
+  }
+
+  @ParameterizedTest(name = "clean: {0}")
+  @ValueSource(booleans = {false, true})
+  void aPowerCutKeepsTheReplicasThatHaveMissedNothing(boolean isClean) throws IOException {
+    CutOffReplicas current =
+        CutOffReplicas.NONE.with(List.of(new ServerId("b")), EnumSet.allOf(Fact.class));
+    saveAndMark();
+    if (isClean) {
+      ledger.volume(VOLUME, 1024).setClean();
+    }
+    Durably.save(partition(0), RECORD.with(current));
+
+    reboot();
+
+    assertThat(partition(0).record().cutOff()).isEqualTo(current);
   }
 
   @Test

@@ -3,9 +3,12 @@ package io.sandrift.server.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.Seeds;
+import io.sandrift.volume.partition.PartitionState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +115,243 @@ class LateCopyTest {
     copies.awaitAllInSync();
 
     assertThat(copies.world.servers()).map(its -> copies.disk(its).value(GRAIN)).containsOnly(2);
+  }
+
+  @Test
+  void aCopyThatFellOutOfSyncJustBeforeThePowerCutIsAwaited() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.b.cutPower();
+    copies.killB();
+
+    startOnlyAAfterPowerCut(copies, ROT);
+
+    assertWaitsForB(copies);
+  }
+
+  @Test
+  void aSecondPowerCutBeforeTheBlockIsReadDoesNotEndTheWait() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    startOnlyAAfterPowerCut(copies, ROT);
+
+    startOnlyAAfterPowerCut(copies, ROT);
+
+    assertWaitsForB(copies);
+  }
+
+  @Test
+  void aSecondPowerCutDoesNotEndTheWaitWhereAThirdCopyWasAlreadyBehind() {
+    ManyGrainsFixture copies = withThirdBehind(GOOD);
+    startOnlyAAfterPowerCut(copies, ROT);
+    read(copies);
+
+    startOnlyAAfterPowerCut(copies, ROT);
+
+    assertWaitsForB(copies);
+  }
+
+  @Test
+  void aRestartDoesNotEndTheWaitForABlockWithoutAChecksum() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    startOnlyAAfterPowerCut(copies, ROT);
+    copies.disk(copies.a).withoutChecksum.set(GRAIN);
+
+    restartA(copies);
+
+    assertWaitsForB(copies);
+  }
+
+  @Test
+  void aCheckedBlockWithoutAChecksumIsRepairedAfterOtherWritesAndARestart() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    startOnlyAAfterPowerCut(copies, ROT);
+    copies.disk(copies.a).withoutChecksum.set(GRAIN);
+    read(copies);
+    copies.fill(20, 21, 2);
+
+    restartA(copies);
+
+    assertWaitsForB(copies);
+  }
+
+  @Test
+  void aKillRightAfterTheTakeoverHasWrittenTheEntryDoesNotEndTheWait() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.world.servers().forEach(SimulatedServer::cutPower);
+    doubt(copies, copies.a, ROT);
+    copies.a.start();
+    while (copies.entry().inSync().contains(copies.b.id)) {
+      copies.world.step(Long.MAX_VALUE);
+    }
+
+    restartA(copies);
+
+    assertWaitsForB(copies);
+  }
+
+  @Test
+  void aFlushThatTheOtherCopyHasMissedIsNotUndone() {
+    ManyGrainsFixture copies = withWriteThatBHasLost();
+    assertThat(flush(copies)).isEqualTo(RequestOutcome.DONE);
+
+    assertThat(valueAfterPowerCutOfA(copies)).isEqualTo(2);
+  }
+
+  /** No host learns of a loss then. */
+  @Test
+  void anIdleSyncThatTheOtherCopyHasMissedIsNotUndone() {
+    ManyGrainsFixture copies = withWriteThatBHasLost();
+    copies.world.syncsIdleCopies = true;
+    copies.await(() -> copies.disk(copies.a).isClean);
+
+    assertThat(valueAfterPowerCutOfA(copies)).isEqualTo(2);
+  }
+
+  @Test
+  void aWriteThatWasInFlightWhenTheOtherCopyLeftIsNotUndone() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.disk(copies.b).isStuck = true;
+    copies.fill(GRAIN, GRAIN + 1, 2);
+    copies.b.cutPower();
+    copies.disk(copies.b).isStuck = false;
+
+    assertThat(valueAfterPowerCutOfA(copies)).isEqualTo(2);
+  }
+
+  @Test
+  void noWriteIsAcknowledgedWhileTheRecordSaysThatTheOtherCopyHasMissedNothing() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.killB();
+    copies.disk(copies.a).holdsSaves = true;
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+
+    copies
+        .primary()
+        .write(
+            copies.entry().epoch(),
+            SimulatedCopy.range(GRAIN, 1),
+            new SimulatedCopy.Values(new int[] {2}),
+            outcome::complete);
+    copies.pass(1);
+
+    assertThat(outcome).isNotDone();
+  }
+
+  /** Any power cut may outdate the block's checksum, and any kill may remove it. No block rots. */
+  @Test
+  void noLateCopyUndoesAFlushedWrite() {
+    Seeds.each(
+        300,
+        seed -> {
+          ManyGrainsFixture copies = flushed(2 + Math.floorMod(seed, 2), seed);
+          SimulatedWorld world = copies.world;
+          world.unsureWait = Duration.ofSeconds(4);
+          world.slowness = 0.1;
+          FlushingHost host = new FlushingHost(copies);
+
+          for (int step = 0; step < 40; step++) {
+            SimulatedServer server = world.servers().get(world.random(world.servers().size()));
+            switch (world.random(8)) {
+              case 0 -> host.write(GRAIN);
+              case 1 -> host.write(world.happens(0.5) ? GRAIN : GRAIN + 8);
+              case 2 -> host.flush();
+              case 3 -> crash(copies, server);
+              case 4 -> server.start();
+              case 5 -> copies.a.start();
+              default -> host.read();
+            }
+            long until =
+                world.now()
+                    + world.random(0, (world.happens(0.5) ? 5 : 6000) * SimulatedWorld.MILLI);
+            while (world.step(until)) {
+              // Time passes.
+            }
+          }
+          world.servers().forEach(SimulatedServer::start);
+          copies.pass(60);
+          copies.awaitAllInSync();
+
+          assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
+          assertThat(copies.disk(world.server(copies.entry().primary())).value(GRAIN))
+              .isGreaterThanOrEqualTo(host.flushed);
+        });
+  }
+
+  private static void crash(ManyGrainsFixture copies, SimulatedServer server) {
+    SimulatedCopy disk = copies.disk(server);
+    boolean losesPower = copies.world.happens(0.7);
+    if (losesPower) {
+      if (copies.world.happens(0.5)) {
+        disk.writeBack(GRAIN);
+      }
+      server.cutPower();
+    } else {
+      server.kill();
+    }
+    if (!disk.doubted.get(GRAIN) && copies.world.happens(0.7)) {
+      disk.doubted.set(GRAIN);
+      disk.withoutChecksum.set(GRAIN, !losesPower || copies.world.happens(0.3));
+    }
+  }
+
+  /** Writes growing values, and waits for no answer. */
+  private static final class FlushingHost {
+    private final ManyGrainsFixture copies;
+    private int written = GOOD;
+    private int acknowledged = GOOD;
+    private long lossesBeforeWrite;
+    private int flushed = GOOD;
+
+    FlushingHost(ManyGrainsFixture copies) {
+      this.copies = copies;
+    }
+
+    void write(int grain) {
+      int value = ++written;
+      PartitionState entry = copies.entry();
+      if (copies.primary() != null) {
+        copies
+            .primary()
+            .write(
+                entry.epoch(),
+                SimulatedCopy.range(grain, 1),
+                new SimulatedCopy.Values(new int[] {value}),
+                outcome -> {
+                  if (outcome == RequestOutcome.DONE && grain == GRAIN) {
+                    acknowledged = value;
+                    lossesBeforeWrite = entry.losses();
+                  }
+                });
+      }
+    }
+
+    void flush() {
+      PartitionState entry = copies.entry();
+      List<SimulatedServer> members = entry.inSync().stream().map(copies.world::server).toList();
+      if (entry.losses() != lossesBeforeWrite
+          || !members.stream().allMatch(SimulatedServer::isUp)) {
+        return;
+      }
+      int value = acknowledged;
+      AtomicInteger awaited = new AtomicInteger(members.size());
+      for (SimulatedServer member : members) {
+        Replica replica = member.replicas().replica(copies.disk(member).partition);
+        if (replica != null) {
+          replica.flush(
+              entry.epoch(),
+              outcome -> {
+                if (outcome == RequestOutcome.DONE && awaited.decrementAndGet() == 0) {
+                  flushed = Math.max(flushed, value);
+                }
+              });
+        }
+      }
+    }
+
+    void read() {
+      if (copies.primary() != null) {
+        copies.primary().repair(SimulatedCopy.range(GRAIN, 1), 0, outcome -> {});
+      }
+    }
   }
 
   @Test
@@ -284,6 +524,42 @@ class LateCopyTest {
     copies.primary().repair(SimulatedCopy.range(GRAIN, 1), 0, outcome::complete);
     copies.await(outcome::isDone);
     return outcome.join();
+  }
+
+  private static RequestOutcome flush(ManyGrainsFixture copies) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    copies.primary().flush(copies.entry().epoch(), outcome::complete);
+    copies.await(outcome::isDone);
+    return outcome.join();
+  }
+
+  private static void assertWaitsForB(ManyGrainsFixture copies) {
+    assertThat(read(copies)).isEqualTo(RequestOutcome.BUSY);
+
+    copies.b.start();
+    copies.await(() -> copies.entry().inSync().contains(copies.b.id));
+
+    assertThat(copies.disk(copies.a).value(GRAIN)).isEqualTo(GOOD);
+    assertThat(copies.disk(copies.b).value(GRAIN)).isEqualTo(GOOD);
+  }
+
+  /** Both copies have acknowledged the value 2, and B is out of sync after a power cut. */
+  private static ManyGrainsFixture withWriteThatBHasLost() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.fill(GRAIN, GRAIN + 1, 2);
+    copies.b.cutPower();
+    copies.killB();
+    return copies;
+  }
+
+  /** A's block has the value 2 and an outdated checksum when both servers start. */
+  private static int valueAfterPowerCutOfA(ManyGrainsFixture copies) {
+    copies.a.cutPower();
+    doubt(copies, copies.a, 2);
+    copies.world.servers().forEach(SimulatedServer::start);
+    copies.pass(10);
+    copies.awaitAllInSync();
+    return copies.disk(copies.a).value(GRAIN);
   }
 
   private static void assertGoodEverywhere(ManyGrainsFixture copies) {

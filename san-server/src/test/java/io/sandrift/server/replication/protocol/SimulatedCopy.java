@@ -50,7 +50,12 @@ final class SimulatedCopy implements ReplicaStorage {
    * @param remainder the value, if the damage is so small that it still tells the version
    */
   record Remains(
-      Integer value, boolean isDoubted, boolean isWithheld, boolean isUnreadable, Integer remainder)
+      Integer value,
+      boolean isDoubted,
+      boolean lacksChecksum,
+      boolean isWithheld,
+      boolean isUnreadable,
+      Integer remainder)
       implements SalvagedRange {
     @Override
     public int lostSectors() {
@@ -69,7 +74,7 @@ final class SimulatedCopy implements ReplicaStorage {
 
     @Override
     public Unchanged unchangedAt(int offset) {
-      if (!isDoubted) {
+      if (!isDoubted || (lacksChecksum && !isWithheld)) {
         return Unchanged.UNKNOWN;
       }
       return isWithheld ? Unchanged.SINCE_ALL_WERE_IN_SYNC : Unchanged.SINCE_POWER_CUT;
@@ -78,7 +83,12 @@ final class SimulatedCopy implements ReplicaStorage {
     @Override
     public SalvagedRange withhold(IntStream offsets) {
       return new Remains(
-          value, isDoubted, isWithheld || offsets.count() > 0, isUnreadable, remainder);
+          value,
+          isDoubted,
+          lacksChecksum,
+          isWithheld || offsets.count() > 0,
+          isUnreadable,
+          remainder);
     }
 
     @Override
@@ -93,7 +103,7 @@ final class SimulatedCopy implements ReplicaStorage {
 
     @Override
     public SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency) {
-      Recency needed = isDoubted ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
+      Recency needed = isDoubted && !lacksChecksum ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
       boolean isAlike =
           value == null && remainder != null && remainder.equals(((Remains) old).value);
       return isAlike || recency.apply(0).compareTo(needed) <= 0 ? with(old) : this;
@@ -106,7 +116,7 @@ final class SimulatedCopy implements ReplicaStorage {
 
     @Override
     public SalvagedRange acceptUnverified() {
-      return new Remains(value, false, false, isUnreadable, remainder);
+      return new Remains(value, false, false, false, isUnreadable, remainder);
     }
   }
 
@@ -184,6 +194,9 @@ final class SimulatedCopy implements ReplicaStorage {
   /** Grains that don't match a checksum from before a power cut. */
   final BitSet doubted = new BitSet();
 
+  /** Those of them that have no checksum at all. */
+  final BitSet withoutChecksum = new BitSet();
+
   /** Whether the rotten grains give read errors, and not wrong bytes. */
   boolean isRotUnreadable;
 
@@ -243,6 +256,9 @@ final class SimulatedCopy implements ReplicaStorage {
 
   /** Whether it was put back from a backup, and its server hasn't started since. */
   boolean isRestored;
+
+  /** Whether no save of the record ends. */
+  boolean holdsSaves;
 
   /** Whether a failed sync takes the ledger with it, so that no save ends. */
   boolean failsWhole;
@@ -373,6 +389,7 @@ final class SimulatedCopy implements ReplicaStorage {
                     : new Remains(
                         rotten.get(grain) ? null : cache[grain],
                         doubted.get(grain),
+                        withoutChecksum.get(grain),
                         withheld.get(grain),
                         isRotUnreadable && rotten.get(grain),
                         isRotSmall ? cache[grain] : null)));
@@ -382,6 +399,7 @@ final class SimulatedCopy implements ReplicaStorage {
     if (doubted.get(grain) && good.isWhole()) {
       falsify(grain, good.value());
       doubted.clear(grain);
+      withoutChecksum.clear(grain);
     }
     withheld.set(grain, doubted.get(grain) && good.isWithheld());
     if (rotten.get(grain) && good.isWhole()) {
@@ -452,6 +470,7 @@ final class SimulatedCopy implements ReplicaStorage {
             rotten.set(first + i, content instanceof Rot some && some.grains().get(i));
             isForgotten[first + i] = false;
             withheld.clear(first + i);
+            withoutChecksum.clear(first + i);
             doubted.set(first + i, content instanceof Doubted some && some.grains().get(i));
           }
           world.say(
@@ -582,7 +601,8 @@ final class SimulatedCopy implements ReplicaStorage {
     if (!isKnownToStore) {
       replace();
     }
-    record = record.isNone() || isClean ? record.with(CutOffReplicas.NONE) : record.unsure();
+    record =
+        record.isNone() || isClean ? record.with(record.cutOff().afterPowerCut()) : record.unsure();
     world.touch(partition);
     for (LoggedValue logged : unapplied) {
       if (logged.isWritten || world.happens(0.5)) {
@@ -771,7 +791,7 @@ final class SimulatedCopy implements ReplicaStorage {
       // No rule helps against a kill between a failed sync and its record, so there is none here.
       keep(number, record.isNone() ? record : record.unsure());
     }
-    if (!syncsFail || !failsWhole) {
+    if (!holdsSaves && (!syncsFail || !failsWhole)) {
       later(
           () -> {
             keep(number, newRecord);
