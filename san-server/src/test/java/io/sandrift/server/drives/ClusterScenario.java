@@ -237,17 +237,26 @@ final class ClusterScenario implements Scenario {
     late.forEach(Machine::stayAway);
     Machine early = late.remove(0);
     SilentDamage damage = new SilentDamage(site, early, random);
-    damage.stopAll();
-    // The last machine to stop may have dropped another's copy, which then counts as outdated.
-    if (isWhole(site.map())) {
+    boolean isLastToStop = random.nextInt(3) == 0;
+    if (isLastToStop) {
+      damage.cutPower(late);
+      await("the removal of the other copies", () -> isAloneInSync(early));
+      Machine.pause(Duration.ofMillis(500)); // the record of that is saved in the background
+    }
+    damage.cutPower(isLastToStop ? List.of(early) : site.holders());
+    // A copy that is dropped during the cut may not get into that record.
+    if (isLastToStop || isWhole(site.map())) {
       damage.strike();
     }
     // A write to the volume would hide that a snapshot's block without a checksum is unchanged.
     boolean writes = damage.keepsChecksums() || snapshots.isEmpty();
     early.comeBack();
+    if (random.nextBoolean()) {
+      useWhileDegraded(UNSURE_WAIT.multipliedBy(random.nextInt(5)).dividedBy(2), false);
+      site.met(early, random.nextBoolean() ? Fault.KILL : Fault.POWER_CUT, early.id + ", again");
+    }
     useWhileDegraded(UNSURE_WAIT.multipliedBy(2 + random.nextInt(2)), writes);
-    if (damage.keepsChecksums()
-        && snapshots.isEmpty()
+    if (snapshots.isEmpty()
         && logIn().isPresent()
         && host.unreadableBlocks() < Host.SIZE / DriveFile.PAGE) {
       site.met(early, Fault.KILL, early.id + ", which has met all its bad blocks");
@@ -263,6 +272,11 @@ final class ClusterScenario implements Scenario {
       useWhileDegraded(Duration.ofSeconds(random.nextInt(3)), writes);
     }
     endStorm();
+  }
+
+  private boolean isAloneInSync(Machine machine) {
+    return site.map().entries().stream()
+        .allMatch(entry -> entry.inSync().equals(List.of(machine.id)));
   }
 
   /** Reads much, and may write single blocks or sectors. */

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
@@ -158,6 +159,18 @@ final class ServerProcess implements AutoCloseable {
 
   boolean needsRestart() {
     return disks.all().stream().anyMatch(disk -> disk.store().health().hasFailed());
+  }
+
+  /** Whether one of its disks has recorded that a power cut can take no write of the volume. */
+  boolean hasCleanCopy() {
+    return disks
+        .opened(site.volume.lineage())
+        .map(
+            its ->
+                IntStream.range(0, SimulatedSite.PARTITIONS)
+                    .mapToObj(its::location)
+                    .anyMatch(location -> location == null || location.ledger().isClean()))
+        .orElse(true);
   }
 
   /** Opens the logs, and clears the resync marks, as happens after a minute without writes. */

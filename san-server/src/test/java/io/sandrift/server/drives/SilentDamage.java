@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -27,16 +28,13 @@ final class SilentDamage {
   private final SimulatedSite site;
   private final Machine damaged;
   private final Random random;
-  private final Checksums checksums;
+  private Checksums checksums;
 
   SilentDamage(SimulatedSite site, Machine damaged, Random random) {
     this.site = site;
     this.damaged = damaged;
     this.random = random;
-    boolean othersSurviveAKill =
-        site.holders().stream().allMatch(its -> its.showsMountId || its.equals(damaged));
-    Checksums drawn = FaultMix.pick(random, List.of(Checksums.values()));
-    this.checksums = othersSurviveAKill ? drawn : Checksums.KEPT;
+    this.checksums = FaultMix.pick(random, List.of(Checksums.values()));
   }
 
   boolean keepsChecksums() {
@@ -44,18 +42,20 @@ final class SilentDamage {
   }
 
   /**
-   * Ends all copies' servers, after the kernels have written everything back. A copy that may have
-   * lost writes can't replace a block without a checksum, so the others then keep their power.
+   * Cuts the power of those machines, after the kernels have written everything back. A copy that
+   * was clean reports no loss, so a copy that wasn't can't replace its blocks without checksums.
+   * The checksums are kept then.
    */
-  void stopAll() {
+  void cutPower(List<Machine> machines) {
     synchronized (site) {
-      for (Machine machine : site.holders()) {
+      for (Machine machine : machines) {
         change(machine, "extents-", SilentDamage::writeBack);
         change(machine, "sums-", SilentDamage::writeBack);
       }
-      for (Machine machine : site.holders()) {
-        boolean losesPower = keepsChecksums() || machine.equals(damaged);
-        site.met(machine, losesPower ? Fault.POWER_CUT : Fault.KILL, machine.id.value());
+      Optional<ServerProcess> server = damaged.running();
+      machines.forEach(machine -> site.met(machine, Fault.POWER_CUT, machine.id.value()));
+      if (server.map(ServerProcess::hasCleanCopy).orElse(true)) {
+        checksums = Checksums.KEPT;
       }
     }
   }
