@@ -298,7 +298,7 @@ final class MessageCodec {
                   WireFields.list(in, ByteBuf::readInt).stream().map(in::readSlice).toList(),
                   in.isReadable() && in.readBoolean(),
                   in.isReadable() ? WireFields.list(in, MessageCodec::unverified) : List.of());
-          case REPAIR -> SalvagedSectors.read(in);
+          case REPAIR -> SalvagedSectors.readRepair(in);
           default -> payload(range, in);
         };
     return new Message.Write(

@@ -17,9 +17,9 @@ import java.util.stream.IntStream;
  * The sectors of a damaged range that one replica can still read in one view (a volume, snapshot or
  * clone), in the form in which they are sent between servers for a repair. The encoding is the
  * view's number, then the bytes, the lost sectors and the unverified sectors (whose checksums a
- * power cut may have outdated), each preceded by its length. Only an answer has the unverified
- * sectors. A block that is listed as both lost and unverified is one that the drive has failed to
- * read; release 0.8 takes it for lost.
+ * power cut may have outdated), each preceded by its length. A block that is listed as both lost
+ * and unverified is, in an answer, one that the drive has failed to read, and in a repair, one that
+ * is withheld. Release 0.8 takes it for lost.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
   private static final int SECTORS_IN_BLOCK = BlockChecksum.BLOCK_BYTES / ReadableSectors.BYTES;
@@ -27,8 +27,19 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   private static final ReadableSectors.Flaw UNREADABLE =
       new ReadableSectors.Flaw(BlockChecksum.NONE, false, true);
 
-  /** Throws as {@link WireFields} does. */
+  private static final ReadableSectors.Flaw WITHHELD =
+      new ReadableSectors.Flaw(BlockChecksum.withheld(BlockChecksum.LOST), false);
+
+  /** Reads an answer. Throws as {@link WireFields} does. */
   static SalvagedSectors read(ByteBuf in) {
+    return read(in, UNREADABLE);
+  }
+
+  static SalvagedSectors readRepair(ByteBuf in) {
+    return read(in, WITHHELD);
+  }
+
+  private static SalvagedSectors read(ByteBuf in, ReadableSectors.Flaw ifListedTwice) {
     long view = in.readLong();
     ReadableSectors sectors =
         new ReadableSectors(
@@ -37,7 +48,7 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
             in.isReadable() ? BitSet.valueOf(counted(in)) : new BitSet());
     sectors.lost().stream()
         .filter(sectors.doubted()::get)
-        .forEach(first -> sectors.flaws().put(first, UNREADABLE));
+        .forEach(first -> sectors.flaws().put(first, ifListedTwice));
     sectors.doubted().andNot(sectors.lost());
     return new SalvagedSectors(view, sectors);
   }
@@ -54,7 +65,12 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
 
   /** An unverified sector repairs nothing, so it is sent as lost. */
   ByteBuf writeRepairTo(ByteBuf out) {
-    return put(putBytes(out), sectors.flawed());
+    BitSet withheld = new BitSet();
+    unverifiedBlocks()
+        .filter(offset -> unchangedAt(offset) == Unchanged.SINCE_ALL_WERE_IN_SYNC)
+        .forEach(offset -> withheld.set(offset / ReadableSectors.BYTES));
+    put(putBytes(out), sectors.flawed());
+    return withheld.isEmpty() ? out : put(out, withheld);
   }
 
   private ByteBuf putBytes(ByteBuf out) {

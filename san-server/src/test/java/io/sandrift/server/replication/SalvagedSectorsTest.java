@@ -9,6 +9,7 @@ import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,24 @@ class SalvagedSectorsTest {
 
     assertThat(arrived.unreadableBlocks()).containsExactly(0);
     assertThat(arrived.unverifiedBlocks()).isEmpty();
+  }
+
+  @Test
+  void aRepairTellsTheSecondariesWhichBlocksAreWithheld() {
+    SalvagedSectors sent = (SalvagedSectors) withoutChecksum().withhold(IntStream.of(0));
+
+    SalvagedSectors arrived = SalvagedSectors.readRepair(sent.writeRepairTo(Unpooled.buffer()));
+
+    assertThat(arrived.unchangedAt(0)).isEqualTo(SalvagedRange.Unchanged.SINCE_ALL_WERE_IN_SYNC);
+    assertThat(arrived.isLostAt(0)).isTrue();
+  }
+
+  @Test
+  void aRepairWithholdsNoOtherBlock() {
+    SalvagedSectors arrived =
+        SalvagedSectors.readRepair(withoutChecksum().writeRepairTo(Unpooled.buffer()));
+
+    assertThat(arrived.unchangedAt(0)).isEqualTo(SalvagedRange.Unchanged.UNKNOWN);
   }
 
   private static SalvagedSectors good() {

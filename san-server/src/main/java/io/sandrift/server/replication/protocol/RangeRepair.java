@@ -303,7 +303,7 @@ final class RangeRepair {
       hasFound |= isBetter;
       if (hasOtherVersion && replica.entry().replicas().size() > 2) {
         markAndWrite();
-      } else if (isBetter || sendsAll) {
+      } else if (isBetter || sendsAll || withholdsMore()) {
         write();
       } else {
         step(part.end(), view, then);
@@ -332,6 +332,11 @@ final class RangeRepair {
       }
       List<ServerId> expected = silent.stream().filter(primaryRole.awaited()::noteSilent).toList();
       return !failing.isEmpty() || !expected.isEmpty();
+    }
+
+    /** A resync passes that on, so that its receiver waits too if it becomes the primary. */
+    private boolean withholdsMore() {
+      return soFar.unverifiedBlocks().anyMatch(at -> soFar.unchangedAt(at) != own.unchangedAt(at));
     }
 
     private boolean isCurrentEverywhere(int offset) {

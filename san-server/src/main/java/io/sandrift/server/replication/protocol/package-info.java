@@ -68,8 +68,9 @@
  * provably has the same version, which a matching checksum doesn't show. So the record of changes
  * ({@code ChangedBlocks}) must show that nobody has written the block, or the two blocks must be
  * equal but for 16 neighbouring bytes. That record is exact while the partition keeps its primary.
- * Afterwards, a write within the same grain counts too, and so do the writes of the minute before
- * the replica fell out of sync.
+ * It is also exact until the first write or flush that the replica misses ({@code CutOffReplicas}),
+ * which therefore waits for one sync of the ledger. Otherwise, a write within the same grain counts
+ * too, and so do the writes of the minute before the replica fell out of sync.
  *
  * <p><b>After a power cut,</b> a volume resumes with one in-sync replica and without an error if it
  * was not open, got only logged durable writes, or had been synced by {@code IdleSync}. A volume

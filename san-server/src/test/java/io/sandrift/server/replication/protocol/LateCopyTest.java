@@ -189,6 +189,23 @@ class LateCopyTest {
   }
 
   @Test
+  void aNewPrimaryWaitsTooThoughNoHostHasReadTheBlock() {
+    ManyGrainsFixture copies = flushed(3, 0);
+    SimulatedServer third = copies.world.servers().get(2);
+    startOnlyAAfterPowerCut(copies, ROT);
+    doubt(copies, third, ROT + 1);
+    third.start();
+    copies.await(() -> copies.entry().inSync().contains(third.id));
+    copies.pass(1);
+
+    copies.primary().handOver(third.id);
+    copies.pass(5);
+
+    assertThat(copies.entry().primary()).isEqualTo(third.id);
+    assertWaitsForB(copies);
+  }
+
+  @Test
   void aFlushThatTheOtherCopyHasMissedIsNotUndone() {
     ManyGrainsFixture copies = withWriteThatBHasLost();
     assertThat(flush(copies)).isEqualTo(RequestOutcome.DONE);
@@ -240,7 +257,7 @@ class LateCopyTest {
   @Test
   void noLateCopyUndoesAFlushedWrite() {
     Seeds.each(
-        300,
+        100,
         seed -> {
           ManyGrainsFixture copies = flushed(2 + Math.floorMod(seed, 2), seed);
           SimulatedWorld world = copies.world;

@@ -121,7 +121,7 @@ final class SimulatedCopy implements ReplicaStorage {
   }
 
   /** The copy of grains of which some are doubted. */
-  private record Doubted(Values values, BitSet grains) implements Content {
+  private record Doubted(Values values, BitSet grains, BitSet withheld) implements Content {
     @Override
     public boolean hasUnverified() {
       return true;
@@ -469,7 +469,7 @@ final class SimulatedCopy implements ReplicaStorage {
             cache[first + i] = values[i];
             rotten.set(first + i, content instanceof Rot some && some.grains().get(i));
             isForgotten[first + i] = false;
-            withheld.clear(first + i);
+            withheld.set(first + i, content instanceof Doubted some && some.withheld().get(i));
             withoutChecksum.clear(first + i);
             doubted.set(first + i, content instanceof Doubted some && some.grains().get(i));
           }
@@ -824,7 +824,7 @@ final class SimulatedCopy implements ReplicaStorage {
               failsReads
                   ? null
                   : !doubted.get(first, end).isEmpty()
-                      ? new Doubted(values, doubted.get(first, end))
+                      ? new Doubted(values, doubted.get(first, end), withheld.get(first, end))
                       : rotten.get(first, end).isEmpty()
                           ? values
                           : new Rot(values, rotten.get(first, end)));
