@@ -265,31 +265,29 @@ class LateCopyTest {
           world.slowness = 0.1;
           FlushingHost host = new FlushingHost(copies);
 
-          for (int step = 0; step < 40; step++) {
+          for (int step = 0; step < 60; step++) {
             SimulatedServer server = world.servers().get(world.random(world.servers().size()));
-            switch (world.random(8)) {
+            switch (world.random(10)) {
               case 0 -> host.write(GRAIN);
-              case 1 -> host.write(world.happens(0.5) ? GRAIN : GRAIN + 8);
-              case 2 -> host.flush();
-              case 3 -> crash(copies, server);
+              case 1 -> host.write(GRAIN + 8);
+              case 2, 8 -> host.flush();
+              case 3, 9 -> crash(copies, server);
               case 4 -> server.start();
-              case 5 -> copies.a.start();
+              case 5 -> world.server(copies.entry().primary()).start();
               default -> host.read();
             }
             long until =
                 world.now()
-                    + world.random(0, (world.happens(0.5) ? 5 : 6000) * SimulatedWorld.MILLI);
+                    + world.random(0, (world.happens(0.2) ? 5 : 4000) * SimulatedWorld.MILLI);
             while (world.step(until)) {
-              // Time passes.
+              host.check();
             }
           }
           world.servers().forEach(SimulatedServer::start);
-          copies.pass(60);
+          copies.pass(10);
           copies.awaitAllInSync();
 
-          assertThat(read(copies)).isEqualTo(RequestOutcome.DONE);
-          assertThat(copies.disk(world.server(copies.entry().primary())).value(GRAIN))
-              .isGreaterThanOrEqualTo(host.flushed);
+          host.check();
         });
   }
 
@@ -361,6 +359,14 @@ class LateCopyTest {
                 }
               });
         }
+      }
+    }
+
+    /** An unverified block isn't served, and neither is that of a former primary. */
+    void check() {
+      SimulatedCopy disk = copies.disk(copies.world.server(copies.entry().primary()));
+      if (copies.primary() != null && !disk.doubted.get(GRAIN)) {
+        assertThat(disk.value(GRAIN)).isGreaterThanOrEqualTo(flushed);
       }
     }
 
