@@ -23,30 +23,32 @@ public record CutOffReplicas(List<Integer> entries) {
 
   private static final int FACT_BITS = 7;
 
-  /** The order is stored. */
+  /** What is known of one of those replicas. */
   public enum Fact {
     /**
      * It has missed no write to a block that still has its checksum from before a power cut here.
      * The next power cut gives such checksums to newer blocks too.
      */
-    HAS_STALE_BLOCKS,
+    HAS_ALL_BEFORE_POWER_CUT(1),
     /**
      * It has missed no write and no flush. This is revoked durably before one is acknowledged, and
      * so lasts through a power cut.
      */
-    HAS_MISSED_NOTHING,
+    HAS_MISSED_NOTHING(2),
     /**
      * The primary has lost power too before it acknowledged anything alone, so the writes that were
      * unflushed then need not survive.
      */
-    MAY_LOSE_UNFLUSHED;
+    MAY_LOSE_UNFLUSHED(4);
 
-    private int bit() {
-      return 1 << ordinal();
+    private final int bit;
+
+    Fact(int bit) {
+      this.bit = bit;
     }
 
     private boolean isIn(int entry) {
-      return (entry & bit()) != 0;
+      return (entry & bit) != 0;
     }
   }
 
@@ -56,7 +58,7 @@ public record CutOffReplicas(List<Integer> entries) {
 
   /** Replaces what is known of these servers. */
   public CutOffReplicas with(Collection<ServerId> servers, Set<Fact> facts) {
-    int bits = facts.stream().mapToInt(Fact::bit).sum();
+    int bits = facts.stream().mapToInt(fact -> fact.bit).sum();
     List<Integer> hashes = hashes(servers);
     return new CutOffReplicas(
         Stream.concat(
@@ -71,20 +73,21 @@ public record CutOffReplicas(List<Integer> entries) {
   }
 
   CutOffReplicas afterWriteOrFlush() {
-    return map(entry -> entry & ~Fact.HAS_MISSED_NOTHING.bit());
+    return map(entry -> entry & ~Fact.HAS_MISSED_NOTHING.bit);
   }
 
   public CutOffReplicas afterPowerCut() {
     return map(
         entry ->
-            Fact.HAS_MISSED_NOTHING.isIn(entry) ? entry : entry & ~Fact.HAS_STALE_BLOCKS.bit());
+            Fact.HAS_MISSED_NOTHING.isIn(entry)
+                ? entry
+                : entry & ~Fact.HAS_ALL_BEFORE_POWER_CUT.bit);
   }
 
   /** For a takeover that tells the hosts that unflushed writes may be lost. */
   CutOffReplicas afterReportedLoss() {
     return map(
-        entry ->
-            Fact.HAS_MISSED_NOTHING.isIn(entry) ? entry | Fact.MAY_LOSE_UNFLUSHED.bit() : entry);
+        entry -> Fact.HAS_MISSED_NOTHING.isIn(entry) ? entry | Fact.MAY_LOSE_UNFLUSHED.bit : entry);
   }
 
   boolean holds(Fact fact, ServerId server) {

@@ -64,7 +64,7 @@ final class MissedWrites {
             && (replica.copy().record().isUnsure()
                 || store.mayHaveUnverified()
                 || !store.marks().isEmpty());
-    Set<Fact> facts = EnumSet.of(Fact.HAS_STALE_BLOCKS);
+    Set<Fact> facts = EnumSet.of(Fact.HAS_ALL_BEFORE_POWER_CUT);
     if (haveAllWrites) {
       facts.add(Fact.HAS_MISSED_NOTHING);
     }
@@ -101,7 +101,7 @@ final class MissedWrites {
   private boolean isRecordedAsCurrent(ServerId server, Block block) {
     return switch (block.unchanged) {
       case SINCE_ALL_WERE_IN_SYNC -> true;
-      case SINCE_POWER_CUT -> isRecorded(Fact.HAS_STALE_BLOCKS, server);
+      case SINCE_POWER_CUT -> isRecorded(Fact.HAS_ALL_BEFORE_POWER_CUT, server);
       case UNKNOWN -> isRecorded(Fact.HAS_MISSED_NOTHING, server);
     };
   }

@@ -66,7 +66,14 @@ final class TrackedStorage {
 
   /** As {@link #whenQuiet}, but the writes have also been reported as ended. */
   void whenAllReported(Runnable then) {
-    whenQuiet(() -> report(true, !whenRevoked.isEmpty(), same -> then.run()));
+    whenQuiet(
+        () -> {
+          if (whenRevoked.isEmpty()) {
+            then.run();
+          } else {
+            whenRevoked.add(then);
+          }
+        });
   }
 
   /** Until its record is revoked, an abandoned write counts as in flight. */
