@@ -7,6 +7,7 @@ import io.sandrift.server.replication.protocol.LinkId;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.OtherCopies;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,38 +65,51 @@ final class InSyncCopies implements OtherCopies {
     Range range =
         DiskReplicaStorage.rangeOf(
             layout, unit, grain * BlockMasks.GRAIN_BYTES, BlockMasks.GRAIN_BYTES);
-    Read read = new Read(new Message.AskSalvage(partition, LinkId.NONE, range, view));
-    return context.loop().soon(read::begin)
+    Message.AskSalvage request = new Message.AskSalvage(partition, LinkId.NONE, range, view);
+    Read read =
+        new Read(inSync, (server, reply) -> context.environment().send(server, request, reply));
+    return context.loop().soon(() -> read.begin(context.self()))
         ? read.result.completeOnTimeout(null, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join()
         : null;
   }
 
   /** Asks all replicas at once, and ends as soon as it has every sector. Runs on the loop. */
-  private final class Read {
-    private final Message.AskSalvage request;
-    private final CompletableFuture<@Nullable ReadableSectors> result = new CompletableFuture<>();
+  static final class Read {
+    final CompletableFuture<@Nullable ReadableSectors> result = new CompletableFuture<>();
+
+    private final Supplier<List<ServerId>> inSync;
+    private final BiConsumer<ServerId, Consumer<Answer>> ask;
     private final Set<ServerId> awaited = new HashSet<>();
     private ReadableSectors soFar = ReadableSectors.lost(BlockMasks.GRAIN_BYTES);
 
-    Read(Message.AskSalvage request) {
-      this.request = request;
+    Read(Supplier<List<ServerId>> inSync, BiConsumer<ServerId, Consumer<Answer>> ask) {
+      this.inSync = inSync;
+      this.ask = ask;
     }
 
-    void begin() {
+    void begin(ServerId self) {
       awaited.addAll(inSync.get());
-      awaited.remove(context.self());
+      awaited.remove(self);
       for (ServerId server : Set.copyOf(awaited)) {
-        context.environment().send(server, request, answer -> answered(server, answer));
+        ask.accept(server, answer -> answered(server, answer));
       }
       endIfComplete();
     }
 
     private void answered(ServerId server, Answer answer) {
       awaited.remove(server);
-      if (answer instanceof Answer.Salvaged other && inSync.get().contains(server)) {
+      if (answer instanceof Answer.Salvaged other && isUpToDate(server, other.record())) {
         soFar = soFar.with(((SalvagedSectors) other.salvage()).sectors());
       }
       endIfComplete();
+    }
+
+    /**
+     * A replica stays in the in-sync set for a while after its disk was replaced, or has lost
+     * writes. Only its own record shows that, until its resync is complete.
+     */
+    private boolean isUpToDate(ServerId server, ReplicaRecord record) {
+      return inSync.get().contains(server) && !record.isNone() && !record.isUnsure();
     }
 
     private void endIfComplete() {
