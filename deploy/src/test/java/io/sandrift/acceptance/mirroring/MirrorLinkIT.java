@@ -129,6 +129,22 @@ class MirrorLinkIT extends PairedSitesFixture {
     assertThat(refusal).contains("add --replace");
   }
 
+  @Test
+  void aSiteThatIsPairedAgainHasItsFormerLimits() throws Exception {
+    west.run("mirror pair third " + sites.token() + " --as fourth");
+    west.run("mirror limit third --quota 7GiB");
+    east.run("mirror limit fourth --quota 9GiB");
+    west.run("mirror unpair third");
+    east.run("mirror unpair fourth --force");
+
+    west.run("mirror pair third " + sites.token() + " --as fourth");
+
+    assertThat(west.run("mirror status")).containsPattern("third .* 7GiB");
+    assertThat(east.run("mirror status")).containsPattern("fourth .* 9GiB");
+    west.run("mirror unpair third");
+    east.run("mirror unpair fourth");
+  }
+
   private static String renewalWith(String token) {
     return "mirror pair east " + token + " --as west --replace";
   }

@@ -29,6 +29,7 @@ public enum ZnodeTree {
   BACKUP_STATUSES("backup-statuses", Recovery.SAVES),
   BACKUP_STANDBYS("backup-standbys", Recovery.SAVES),
   PAIRS("pairs", Recovery.SAVES),
+  PAIR_LIMITS("pair-limits", Recovery.SAVES),
   MIRRORS("mirrors", Recovery.SAVES),
   WRITERS("writers", Recovery.SAVES),
   USERS("users", Recovery.SAVES),

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pairs this cluster with others, and stores the pairs at {@code /sandrift/pairs/<name>}. Pairing
- * again under the same name replaces the addresses and secrets, and keeps the mirrors.
+ * again under the same name replaces the addresses and secrets, and keeps the mirrors and the
+ * limits.
  */
 public final class Pairs implements AutoCloseable {
 
@@ -56,6 +57,10 @@ public final class Pairs implements AutoCloseable {
 
   private final ZnodeTable<Pair> pairs;
   private final ZnodeTable<Invitation> invitations;
+
+  /** The limits of removed pairs, which apply again if their names are paired again. */
+  private final ZnodeTable<Pair.Limits> formerLimits;
+
   private final SecretCipher cipher;
   private final InstantSource clock;
   private final Predicate<String> hasMirrors;
@@ -86,6 +91,11 @@ public final class Pairs implements AutoCloseable {
             zookeeper,
             ZnodeTree.PAIR_TOKENS.path(),
             ZnodeTable.Format.json(FORMAT, Invitation.class, CatalogException::ofTable));
+    this.formerLimits =
+        ZnodeTable.beneath(
+            zookeeper,
+            ZnodeTree.PAIR_LIMITS.path(),
+            ZnodeTable.Format.json(FORMAT, Pair.Limits.class, CatalogException::ofTable));
     this.cipher = new SecretCipher(clusterSecret);
     this.clock = clock;
   }
@@ -97,6 +107,7 @@ public final class Pairs implements AutoCloseable {
     pairs.onChange(name -> onChange.run());
     pairs.start();
     invitations.start();
+    formerLimits.start();
     pairs.awaitLoaded(LOAD_TIMEOUT);
   }
 
@@ -256,6 +267,7 @@ public final class Pairs implements AutoCloseable {
   private Pair store(
       String name, String localName, Endpoint endpoint, String incoming, String outgoing) {
     String sealed = cipher.seal(outgoing, purpose(name));
+    Pair.Limits limits = formerLimits.read(name).orElse(Pair.Limits.NONE);
     return pairs
         .update(
             name,
@@ -267,7 +279,7 @@ public final class Pairs implements AutoCloseable {
                         endpoint,
                         Pair.hash(incoming),
                         sealed,
-                        former.map(Pair::limits).orElse(Pair.Limits.NONE),
+                        former.map(Pair::limits).orElse(limits),
                         "",
                         "",
                         List.of(),
@@ -333,6 +345,10 @@ public final class Pairs implements AutoCloseable {
   /** Also revokes the tokens that would renew it. */
   public void remove(Pair pair) {
     deleteInvitations(invitation -> invitation.replaces().equals(pair.name()));
+    Pair.Limits limits = pairs.read(pair.name()).orElse(pair).limits();
+    formerLimits.update(
+        pair.name(),
+        old -> limits.equals(Pair.Limits.NONE) ? Optional.empty() : Optional.of(limits));
     pairs.delete(pair.name());
     links.remove(pair.name());
   }
@@ -371,5 +387,6 @@ public final class Pairs implements AutoCloseable {
   public void close() {
     pairs.close();
     invitations.close();
+    formerLimits.close();
   }
 }
