@@ -398,6 +398,13 @@ class ManifestsTest {
   }
 
   @Test
+  void everyMachineWaitsAtShutdownAfterItsLibvirtGuestsHaveStopped() throws Exception {
+    assertThat(Files.readString(Path.of("src/dist/systemd/sandrift-shutdown.service")))
+        .containsPattern("(?m)^Before=.* libvirt-guests.service")
+        .doesNotContain("Condition");
+  }
+
+  @Test
   void everyManifestIsInTheKustomization() throws Exception {
     Node kustomization = new Node(documents(KUBERNETES.resolve("kustomization.yaml")).get(0));
     try (Stream<Path> files = Files.list(KUBERNETES)) {

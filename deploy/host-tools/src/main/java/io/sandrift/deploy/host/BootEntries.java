@@ -30,7 +30,7 @@ final class BootEntries {
       Wants=network-online.target iscsid.service
       After=basic.target network-online.target iscsid.service multipathd.service
       # At shutdown, the volume is unmounted before these end its sessions.
-      After=open-iscsi.service iscsi-shutdown.service sandrift-server.service
+      After=open-iscsi.service iscsi-shutdown.service sandrift-server.service sandrift-shutdown.service
       # Stopping open-iscsi ends all sessions. Its upgrade restarts only iscsid.
       PartOf=open-iscsi.service
       Conflicts=shutdown.target

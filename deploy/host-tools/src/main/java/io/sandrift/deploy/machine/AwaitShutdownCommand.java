@@ -21,13 +21,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift server await-shutdown}: waits until no host needs this machine's server. */
+/** {@code sandrift server await-shutdown}: waits until this machine's server may stop. */
 @Command(
     name = "await-shutdown",
     description = {
-      "Wait until this machine may shut down without cutting hosts off.",
+      "Wait until this machine may shut down without cutting off hosts on the cluster's machines.",
       "",
-      "It may if the other servers can serve all volumes, and then begins a maintenance of two minutes. It also may once no host has been logged in for 15 s. May be run on all machines at once. Needs root. Proxmox VE nodes run it at each shutdown."
+      "It may if the other servers can serve all volumes, and then begins a maintenance of two minutes. It also may once no such host has been logged in for 15 s. Hosts on other machines are not waited for. May be run on all machines at once. Needs root. The unit sandrift-shutdown runs it at each shutdown."
     },
     exitCodeList = {"4:the timeout expired", "6:this user may not do it"},
     footer = "  sandrift server await-shutdown && poweroff")

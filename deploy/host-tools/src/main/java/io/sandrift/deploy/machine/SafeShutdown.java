@@ -1,8 +1,10 @@
 package io.sandrift.deploy.machine;
 
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.LocalServerView;
 import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.cluster.StopCheck;
@@ -10,8 +12,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Holds up a machine's shutdown while hosts need its server. If all machines shut down together,
- * the first one stops at once, and the others keep serving until the last host has logged out.
+ * Holds up a machine's shutdown while hosts on the cluster's own machines need its server. If all
+ * machines shut down together, the first one stops at once, and the others keep serving until the
+ * last such host has logged out. Hosts elsewhere don't count, since nothing says that they will
+ * ever log out.
  */
 final class SafeShutdown {
   /** Outlasts the server's stop, after which its absence holds the other machines up. */
@@ -20,8 +24,14 @@ final class SafeShutdown {
   /** A host has no session for a few seconds while it changes its server. */
   private static final Duration QUIET = Duration.ofSeconds(15);
 
+  /** What is needed of the answer to {@code GET /v1/sessions}. */
+  record Sessions(List<Session> sessions) {}
+
+  record Session(String address) {}
+
   private final AdminClient client;
   private final RestartLock restartLock;
+  private final MachineAddresses machines = new MachineAddresses();
   private long lastSessionAt = System.nanoTime();
 
   SafeShutdown(AdminClient client, RestartLock restartLock) {
@@ -36,20 +46,29 @@ final class SafeShutdown {
   }
 
   private boolean haveHostsLeft() {
-    if (seesSessions()) {
-      lastSessionAt = System.nanoTime();
+    try {
+      List<ServerView> servers = client.get("/v1/servers", ServerList.class).value().servers();
+      if (seesSessions(servers)) {
+        lastSessionAt = System.nanoTime();
+      } else if (servers.size() == 1) {
+        return true; // No host can be on its way to another server.
+      }
+    } catch (CommandFailure e) {
+      // Nobody answers once the other machines have seen the last host leave, and have stopped.
     }
     return System.nanoTime() - lastSessionAt > QUIET.toNanos();
   }
 
-  /** Nobody answers once the other machines have seen the last host leave, and have stopped. */
-  private boolean seesSessions() {
+  private boolean seesSessions(List<ServerView> servers) {
+    servers.forEach(machines::add);
     try {
-      return client.get("/v1/servers", ServerList.class).value().servers().stream()
-          .anyMatch(server -> server.sessions() > 0);
+      client.get("/v1/ensemble", EnsembleView.class).value().machines().forEach(machines::add);
     } catch (CommandFailure e) {
-      return false;
+      // The roster only adds the machines that run no server.
     }
+    return client.list("/v1/sessions", "sessions", Sessions.class).value().sessions().stream()
+        .map(Session::address)
+        .anyMatch(machines::includes);
   }
 
   /** Begins a maintenance, unless there are reasons not to stop; then it returns those. */
