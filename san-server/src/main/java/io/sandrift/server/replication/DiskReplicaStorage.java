@@ -615,6 +615,16 @@ final class DiskReplicaStorage implements ReplicaStorage {
     }
   }
 
+  @Override
+  public boolean isRecordSaved() {
+    return ledger.isRecordSaved();
+  }
+
+  @Override
+  public void whenSaveFails(Runnable then) {
+    ledger.whenSaveFails(() -> loop.soon(then));
+  }
+
   private final class LoggedPayload implements Logged {
     private final Payload payload;
     private final LoggedWrite logged;

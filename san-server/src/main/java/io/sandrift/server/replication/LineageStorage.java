@@ -18,13 +18,18 @@ import java.util.function.Consumer;
  * clones) on one disk, and syncs them. All of the lineage's replicas on that disk share it.
  *
  * @param syncs one flush of the lineage serves all its partitions
+ * @param checksumSyncs make the disk's checksums durable
  */
-record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
+record LineageStorage(
+    StripeLayout layout, Location location, BatchedTask syncs, BatchedTask checksumSyncs)
     implements IdleSync.Disk {
 
   static LineageStorage of(StripeLayout layout, Location location, ReplicaLoop loop) {
     return new LineageStorage(
-        layout, location, new BatchedTask(loop, then -> flush(location.extents(), then)));
+        layout,
+        location,
+        new BatchedTask(loop, then -> flush(location.extents(), then)),
+        new BatchedTask(loop, location.disk().store().checksumSyncer()::syncSoon));
   }
 
   LineageStore extents() {
@@ -51,13 +56,24 @@ record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
    * Starts the disk watch before the sync is queued, since the thread that would begin it may
    * itself hang on the disk.
    */
-  @Override
-  public void sync(Consumer<Boolean> then) {
+  void sync(Consumer<Boolean> then) {
     waits().behindSync.begin();
     syncs.ask(
         isDone -> {
           waits().behindSync.end();
           then.accept(isDone);
+        });
+  }
+
+  @Override
+  public void syncWithChecksums(Consumer<Boolean> then) {
+    sync(
+        isDone -> {
+          if (isDone) {
+            checksumSyncs.ask(then);
+          } else {
+            then.accept(false);
+          }
         });
   }
 

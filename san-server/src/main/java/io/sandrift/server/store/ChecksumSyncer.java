@@ -8,17 +8,21 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background thread that syncs a store's checksum files whenever writes pause, and advances
- * each {@link SnapshotSeal}. After a power cut, only a durable checksum can tell a good block from
- * a corrupt one. Idle until it is started. Its methods are safe for all threads.
+ * The background thread that syncs a store's checksum files whenever writes pause or on request,
+ * and advances each {@link SnapshotSeal}. After a power cut, only a durable checksum can tell a
+ * good block from a corrupt one. It only serves requests until it is started. Its methods are safe
+ * for all threads.
  */
 public final class ChecksumSyncer {
 
@@ -36,6 +40,9 @@ public final class ChecksumSyncer {
    */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
+  /** The longest time for which a requested sync is put off. */
+  private static final Duration MAX_REST = Duration.ofSeconds(10);
+
   private final ExtentStore store;
   private final Worker thread = new Worker("store-sums");
   private final OnDemandTask polls = thread.whileNeeded(() -> this.pause, this::poll);
@@ -46,6 +53,10 @@ public final class ChecksumSyncer {
 
   /** Owned by the thread. */
   private long syncedNanos = System.nanoTime() - MIN_INTERVAL_NANOS;
+
+  // Owned by the thread.
+  private final List<Consumer<Boolean>> requests = new ArrayList<>();
+  private long restsUntilNanos = System.nanoTime();
 
   ChecksumSyncer(ExtentStore store) {
     this.store = store;
@@ -61,6 +72,44 @@ public final class ChecksumSyncer {
       isWritten = true;
       polls.wake();
     }
+  }
+
+  /**
+   * Makes the checksums of all completed writes durable. That costs nothing if writes have paused.
+   * On a busy disk, requests wait for each other, and share a sync.
+   *
+   * @param then gets false if that has failed or needs free space; not called once the store closes
+   */
+  public void syncSoon(Consumer<Boolean> then) {
+    thread.execute(
+        () -> {
+          requests.add(then);
+          if (requests.size() == 1) {
+            thread.after(
+                Duration.ofNanos(restsUntilNanos - System.nanoTime()), this::serveRequests);
+          }
+        });
+  }
+
+  private void serveRequests() {
+    List<Consumer<Boolean>> served = List.copyOf(requests);
+    requests.clear();
+    long began = System.nanoTime();
+    boolean isDone = store.hadFreeSpace() ? sync() : isSynced();
+    long ended = System.nanoTime();
+    restsUntilNanos = ended + restAfter(Duration.ofNanos(ended - began)).toNanos();
+    served.forEach(then -> then.accept(isDone));
+  }
+
+  /** Volumes share the files, so requested syncs get only a twentieth of a busy disk's time. */
+  static Duration restAfter(Duration sync) {
+    return Duration.ofNanos(Math.min(19 * sync.toNanos(), MAX_REST.toNanos()));
+  }
+
+  private boolean isSynced() {
+    return store.slotPools().stream()
+        .flatMap(pool -> pool.openFiles().values().stream())
+        .noneMatch(file -> file.upkeep().hasUnsyncedChecksums());
   }
 
   void seal(LineageStore lineage, long number) {

@@ -15,4 +15,10 @@ class ChecksumSyncerTest {
   void aSlowDiskNeedsALongerPauseUpToALimit(long syncMillis, long pauseMillis) {
     assertThat(ChecksumSyncer.pauseAfter(Duration.ofMillis(syncMillis))).hasMillis(pauseMillis);
   }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "10, 190", "30000, 10000"})
+  void requestedSyncsLeaveABusyDiskMostOfItsTime(long syncMillis, long restMillis) {
+    assertThat(ChecksumSyncer.restAfter(Duration.ofMillis(syncMillis))).hasMillis(restMillis);
+  }
 }

@@ -1,12 +1,14 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.SystemFiles;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Lets a test see each call of an open file before it is made, and fail it. */
 public final class InterceptedFiles {
@@ -15,6 +17,10 @@ public final class InterceptedFiles {
   }
 
   private InterceptedFiles() {}
+
+  public static StoreOpener opener(Path directory, Hook hook) {
+    return new StoreOpener(directory, StoreOptions.DEFAULT, of(new SystemFiles(), hook), List.of());
+  }
 
   public static FileLayer of(FileLayer files, Hook hook) {
     return proxy(

@@ -46,6 +46,15 @@ public interface PartitionMetadata {
    */
   void save(ReplicaRecord record, Runnable then);
 
+  /** Whether every save of the record so far is durable. */
+  boolean isRecordSaved();
+
+  /**
+   * Runs something once, if an attempt to store the record fails before all its saves are durable.
+   * The saves keep waiting for a later attempt.
+   */
+  void whenSaveFails(Runnable then);
+
   /**
    * Marks grains before they are written.
    *

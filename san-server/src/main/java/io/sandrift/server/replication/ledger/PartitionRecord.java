@@ -14,6 +14,10 @@ final class PartitionRecord implements TableChange {
   private final PartitionKey key;
   private final GroupCommit commits;
   private final CommitWaiters waiters = new CommitWaiters();
+
+  /** Unlike {@link #waiters}, they are answered when a commit fails. */
+  private final CommitWaiters observers = new CommitWaiters();
+
   private volatile ReplicaRecord record = ReplicaRecord.NONE;
   private volatile long move;
   private volatile boolean isRetired;
@@ -57,6 +61,17 @@ final class PartitionRecord implements TableChange {
     }
   }
 
+  synchronized void whenSaveFails(Runnable then) {
+    if (!isRetired && !isDurable()) {
+      observers.add(
+          isDurable -> {
+            if (!isDurable) {
+              then.run();
+            }
+          });
+    }
+  }
+
   @Override
   public void stage(MirroredTable table) throws IOException {
     if (isRetired) {
@@ -76,11 +91,21 @@ final class PartitionRecord implements TableChange {
     if (!isRetired) {
       waiters.answer(true);
     }
+    synchronized (this) {
+      if (isDurable()) {
+        observers.stage();
+      }
+    }
+    observers.answer(true);
   }
 
   @Override
   public void failed() {
     // The waiters keep waiting for a successful commit.
+    synchronized (this) {
+      observers.stage();
+    }
+    observers.answer(false);
   }
 
   /** Stops saving the record, and releases its row. */

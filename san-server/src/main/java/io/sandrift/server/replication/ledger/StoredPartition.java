@@ -23,6 +23,16 @@ record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag fla
   }
 
   @Override
+  public boolean isRecordSaved() {
+    return saved.isDurable();
+  }
+
+  @Override
+  public void whenSaveFails(Runnable then) {
+    saved.whenSaveFails(then);
+  }
+
+  @Override
   public boolean mark(int first, int count, Allocation allocation, Writer writer) {
     // A power cut takes no logged write, so that leaves a replica clean.
     boolean isDirty = writer != Writer.LOGGED && flag.setDirty();

@@ -25,8 +25,12 @@ public final class IdleSync {
 
   /** The volume on this server's disk. */
   public interface Disk {
-    /** See {@link ReplicaStorage#sync}. */
-    void sync(Consumer<Boolean> then);
+    /**
+     * As {@link ReplicaStorage#sync}, and makes the checksums durable too. Otherwise a power cut
+     * could leave a block unverified, and another replica's older block would replace it, although
+     * a clean replica reports no loss.
+     */
+    void syncWithChecksums(Consumer<Boolean> then);
 
     boolean isClean();
 
@@ -87,17 +91,20 @@ public final class IdleSync {
       idleSince = now;
     }
     boolean isDue = isExpedited || now - idleSince >= pause();
-    if (isDue && !isWriting()) {
+    if (!isDue || isWriting()) {
+      return;
+    }
+    // A clean replica reports no loss after a power cut, so this sync counts as a flush.
+    replicas.stream()
+        .map(Replica::copy)
+        .filter(copy -> !copy.isFlushed())
+        .forEach(TrackedStorage::noteWriteOrFlush);
+    if (replicas.stream().noneMatch(replica -> replica.copy().isRevoking())) {
       isExpedited = false;
       isSyncing = true;
       idleSince = now;
-      // A clean replica reports no loss after a power cut, so this sync counts as a flush.
-      replicas.stream()
-          .map(Replica::copy)
-          .filter(copy -> !copy.isFlushed())
-          .forEach(TrackedStorage::noteWriteOrFlush);
       if (rules.has(SafetyRule.COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN)) {
-        disk.sync(isDone -> synced(isDone, activity, rules));
+        disk.syncWithChecksums(isDone -> synced(isDone, activity, rules));
       } else {
         synced(true, activity, rules);
       }

@@ -176,4 +176,13 @@ public interface ReplicaStorage {
 
   /** Saves the record, and runs {@code then} once it is durable. */
   void save(ReplicaRecord record, Runnable then);
+
+  /** Whether every save of the record so far is durable. */
+  boolean isRecordSaved();
+
+  /**
+   * Runs something once, if an attempt to store the record fails before all its saves are durable.
+   * The saves keep waiting for a later attempt.
+   */
+  void whenSaveFails(Runnable then);
 }

@@ -90,7 +90,8 @@ final class SecondaryRole {
     }
     leave("has a new link");
     newest = open.link();
-    copy.whenQuiet(
+    // An earlier write records its request id when it is reported, and this link may undo it.
+    copy.whenAllReported(
         () -> {
           if (!newest.equals(open.link()) || !replica.mayFollow()) {
             reply.accept(Answer.Plain.REFUSED);

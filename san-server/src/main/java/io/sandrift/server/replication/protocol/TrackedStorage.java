@@ -1,13 +1,14 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.server.replication.protocol.CutOffReplicas.Fact;
+import io.sandrift.server.replication.protocol.ReplicaStorage.Written;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Wraps a replica's local storage to count its writes in flight, remember a failed sync, and cache
- * its {@link ReplicaRecord}. No write or sync ends while the stored record says that another
+ * its {@link ReplicaRecord}. No write or sync succeeds while the stored record says that another
  * replica {@linkplain Fact#HAS_MISSED_NOTHING has missed nothing}.
  */
 final class TrackedStorage {
@@ -21,7 +22,9 @@ final class TrackedStorage {
   /** The saves in progress that may revoke {@link Fact#HAS_MISSED_NOTHING}. */
   private int revoking;
 
-  private List<Runnable> whenRevoked = new ArrayList<>(0);
+  /** They get false if the record can't be saved. */
+  private List<Consumer<Boolean>> whenRevoked = new ArrayList<>(0);
+
   private long writes;
   private long syncedWrites;
 
@@ -34,9 +37,13 @@ final class TrackedStorage {
     this.copy = copy;
     this.rules = rules;
     this.record = copy.record();
+    if (!copy.isRecordSaved()) {
+      // The replica that was open before may have begun a revocation.
+      saveRevocation(() -> {});
+    }
   }
 
-  void write(Range range, Content content, Consumer<ReplicaStorage.Written> then) {
+  void write(Range range, Content content, Consumer<Written> then) {
     writing++;
     writes++;
     if (!(content instanceof SalvagedRange)) {
@@ -45,7 +52,7 @@ final class TrackedStorage {
     copy.write(
         range,
         content,
-        written -> ended(() -> report(written, written == ReplicaStorage.Written.DONE, then)));
+        written -> ended(() -> report(written, Written.DONE, Written.FAILED, then)));
   }
 
   /** Records that the replicas which are out of sync miss a write or a flush. */
@@ -55,13 +62,31 @@ final class TrackedStorage {
     }
   }
 
-  /** A failure doesn't wait for the record, since that disk may never store it. */
-  private <T> void report(T result, boolean isDone, Consumer<T> then) {
-    if (isDone && revoking > 0) {
-      whenRevoked.add(() -> then.accept(result));
-    } else {
+  /** A success waits for the revocation, and becomes a failure if the disk refuses that. */
+  private <T> void report(T result, T success, T failure, Consumer<T> then) {
+    if (!result.equals(success) || !isRevoking()) {
       then.accept(result);
+      return;
     }
+    whenRevoked.add(isRevoked -> then.accept(isRevoked ? success : failure));
+    if (whenRevoked.size() == 1) {
+      endWaitsIfSaveFails();
+    }
+  }
+
+  private void endWaitsIfSaveFails() {
+    copy.whenSaveFails(() -> endWaits(false));
+  }
+
+  private void endWaits(boolean isRevoked) {
+    List<Consumer<Boolean>> waiting = whenRevoked;
+    whenRevoked = new ArrayList<>(0);
+    waiting.forEach(then -> then.accept(isRevoked));
+  }
+
+  /** Whether the stored record may still have a fact that {@link #record} has dropped. */
+  boolean isRevoking() {
+    return revoking > 0;
   }
 
   /** As {@link #whenQuiet}, but the writes have also been reported as ended. */
@@ -71,7 +96,7 @@ final class TrackedStorage {
           if (whenRevoked.isEmpty()) {
             then.run();
           } else {
-            whenRevoked.add(then);
+            whenRevoked.add(isRevoked -> then.run());
           }
         });
   }
@@ -116,7 +141,7 @@ final class TrackedStorage {
             // Don't wait for the save: the disk has just failed, and may never complete it.
             save(record.unsure(), () -> {});
           }
-          report(isDone, isDone, then);
+          report(isDone, true, false, then);
         });
   }
 
@@ -179,14 +204,22 @@ final class TrackedStorage {
         record.cutOff().holdsForAny(Fact.HAS_MISSED_NOTHING)
             && !record.cutOff().equals(newRecord.cutOff());
     record = newRecord;
-    revoking += revokes ? 1 : 0;
+    if (revokes) {
+      saveRevocation(then);
+    } else {
+      copy.save(record, then);
+    }
+  }
+
+  private void saveRevocation(Runnable then) {
+    revoking++;
     copy.save(
-        newRecord,
+        record,
         () -> {
-          if (revokes && --revoking == 0) {
-            List<Runnable> waiting = whenRevoked;
-            whenRevoked = new ArrayList<>(0);
-            waiting.forEach(Runnable::run);
+          if (--revoking == 0) {
+            endWaits(true);
+          } else if (!whenRevoked.isEmpty()) {
+            endWaitsIfSaveFails();
           }
           then.run();
         });

@@ -193,9 +193,14 @@ public final class ChecksumRecovery {
     syncChangedChecksums();
   }
 
+  /** Waits for a sync that is in progress. */
+  public synchronized boolean hasUnsyncedChecksums() {
+    return checksums.isChanged() || hasSyncFailed;
+  }
+
   /** Syncs the checksums, unless none has changed since the last time. */
   public synchronized void syncChangedChecksums() throws IOException {
-    if (checksums.isChanged() || hasSyncFailed) {
+    if (hasUnsyncedChecksums()) {
       syncChecksums();
     }
   }

@@ -367,6 +367,20 @@ class ReplicaMetadataStoreTest {
   }
 
   @Test
+  void aSaveThatFailsIsReported() {
+    files.areSyncsFailing = true;
+    CompletableFuture<Boolean> failed = new CompletableFuture<>();
+    Durably.saving(partition(0), RECORD);
+
+    partition(0).whenSaveFails(() -> failed.complete(true));
+
+    await().until(failed::isDone);
+    assertThat(partition(0).isRecordSaved()).isFalse();
+    files.areSyncsFailing = false;
+    await().until(partition(0)::isRecordSaved);
+  }
+
+  @Test
   void aFullDiskRefusesNewSpansUntilThereIsRoom() {
     files.isFull = true;
     assertThat(Durably.marking(partition(0), 3, 1).join()).isFalse();

@@ -239,8 +239,120 @@ class LateCopyTest {
     ManyGrainsFixture copies = flushed(2, 0);
     copies.killB();
     copies.disk(copies.a).holdsSaves = true;
-    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
 
+    assertThat(beginWrite(copies)).isNotDone();
+  }
+
+  @Test
+  void aReopenedReplicaWaitsForTheRecordThatItsPredecessorHasBegunToSave() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    SimulatedCopy disk = copies.disk(copies.a);
+    disk.holdsSaves = true;
+    disk.save(disk.record(), () -> {});
+    List<Boolean> reported = new ArrayList<>();
+
+    new TrackedStorage(disk, SafetyRule.Book.ALL).sync(reported::add);
+    copies.pass(1);
+    assertThat(reported).isEmpty();
+
+    disk.releaseSaves();
+    copies.pass(1);
+    assertThat(reported).containsExactly(true);
+  }
+
+  @Test
+  void aWriteFailsIfTheRecordCannotBeSaved() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.killB();
+    copies.disk(copies.a).failsSaves = true;
+
+    assertThat(beginWrite(copies)).isCompletedWithValueMatching(its -> its != RequestOutcome.DONE);
+  }
+
+  @Test
+  void aFlushFailsIfTheRecordCannotBeSaved() {
+    ManyGrainsFixture copies = withWriteThatBHasLost();
+    copies.disk(copies.a).failsSaves = true;
+
+    assertThat(flush(copies)).isNotEqualTo(RequestOutcome.DONE);
+  }
+
+  @Test
+  void writesResumeOnceTheRecordIsSaved() {
+    ManyGrainsFixture copies = flushed(2, 0);
+    copies.killB();
+    copies.disk(copies.a).failsSaves = true;
+    beginWrite(copies);
+
+    copies.disk(copies.a).releaseSaves();
+    copies.await(() -> copies.primary() != null);
+
+    assertThat(beginWrite(copies)).isCompletedWithValue(RequestOutcome.DONE);
+  }
+
+  @Test
+  void aCopyIsNotCleanWhileTheRecordSaysThatTheOtherCopyHasMissedNothing() {
+    ManyGrainsFixture copies = withWriteThatBHasLost();
+    SimulatedCopy disk = copies.disk(copies.a);
+    disk.holdsSaves = true;
+    copies.world.syncsIdleCopies = true;
+
+    copies.pass(30);
+    assertThat(disk.isClean).isFalse();
+
+    disk.releaseSaves();
+    copies.await(() -> disk.isClean);
+  }
+
+  /** A's write waits for its record, while B loses it in a power cut and takes over. */
+  @Test
+  void theRetryOfACompareAndWriteThatWasUndoneDoesNotCountAsDone() {
+    ManyGrainsFixture copies = flushed(3, 0);
+    SimulatedServer a = copies.a;
+    copies.world.servers().get(2).kill();
+    copies.await(() -> copies.entry().inSync().size() == 2);
+    copies.pass(1);
+    copies.disk(a).holdsSaves = true;
+    long first = copies.entry().epoch();
+    assertThat(compareAndWrite(copies, first)).isNotDone();
+    a.pause();
+    copies.b.cutPower();
+    copies.b.start();
+    copies.pass(copies.world.unsureWait.toSeconds() + 10);
+    assertThat(copies.entry().primary()).isEqualTo(copies.b.id);
+    a.resume();
+    copies.pass(10);
+    copies.disk(a).releaseSaves();
+    copies.await(() -> copies.entry().inSync().contains(a.id));
+    copies.pass(1);
+    copies.primary().handOver(a.id);
+    copies.pass(5);
+    assertThat(copies.entry().primary()).isEqualTo(a.id);
+    assertThat(copies.disk(a).value(GRAIN)).isEqualTo(GOOD);
+
+    assertThat(compareAndWrite(copies, first)).isCompletedWithValue(RequestOutcome.UNKNOWN);
+  }
+
+  /** Sends the same request each time, and lets a second pass. */
+  private static CompletableFuture<RequestOutcome> compareAndWrite(
+      ManyGrainsFixture copies, long firstEpoch) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    copies
+        .primary()
+        .change(
+            copies.entry().epoch(),
+            firstEpoch,
+            SimulatedCopy.range(GRAIN, 1),
+            there -> new SimulatedCopy.Values(new int[] {2}),
+            new RequestId("host", 1, 1),
+            outcome::complete);
+    copies.pass(1);
+    return outcome;
+  }
+
+  /** Lets a second pass. */
+  private static CompletableFuture<RequestOutcome> beginWrite(ManyGrainsFixture copies) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
     copies
         .primary()
         .write(
@@ -249,8 +361,7 @@ class LateCopyTest {
             new SimulatedCopy.Values(new int[] {2}),
             outcome::complete);
     copies.pass(1);
-
-    assertThat(outcome).isNotDone();
+    return outcome;
   }
 
   /** Any power cut may outdate the block's checksum, and any kill may remove it. No block rots. */

@@ -257,8 +257,13 @@ final class SimulatedCopy implements ReplicaStorage {
   /** Whether it was put back from a backup, and its server hasn't started since. */
   boolean isRestored;
 
-  /** Whether no save of the record ends. */
+  /** Whether no save of the record ends before {@link #releaseSaves}. */
   boolean holdsSaves;
+
+  /** The same, but the disk says so. */
+  boolean failsSaves;
+
+  private final List<Runnable> heldSaves = new ArrayList<>();
 
   /** Whether a failed sync takes the ledger with it, so that no save ends. */
   boolean failsWhole;
@@ -791,14 +796,36 @@ final class SimulatedCopy implements ReplicaStorage {
       // No rule helps against a kill between a failed sync and its record, so there is none here.
       keep(number, record.isNone() ? record : record.unsure());
     }
-    if (!holdsSaves && (!syncsFail || !failsWhole)) {
-      later(
-          () -> {
-            keep(number, newRecord);
-            if (asker == dropped) {
-              then.run();
-            }
-          });
+    Runnable commit =
+        () -> {
+          keep(number, newRecord);
+          if (asker == dropped) {
+            then.run();
+          }
+        };
+    if (holdsSaves || failsSaves) {
+      heldSaves.add(commit);
+    } else if (!syncsFail || !failsWhole) {
+      later(commit);
+    }
+  }
+
+  void releaseSaves() {
+    holdsSaves = false;
+    failsSaves = false;
+    heldSaves.forEach(this::later);
+    heldSaves.clear();
+  }
+
+  @Override
+  public boolean isRecordSaved() {
+    return heldSaves.isEmpty();
+  }
+
+  @Override
+  public void whenSaveFails(Runnable then) {
+    if (failsSaves) {
+      later(then);
     }
   }
 

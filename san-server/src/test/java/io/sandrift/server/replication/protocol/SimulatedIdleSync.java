@@ -17,7 +17,7 @@ final class SimulatedIdleSync implements IdleSync.Disk {
 
   /** A failure is left to the next flush: the store, which would record it, isn't simulated. */
   @Override
-  public void sync(Consumer<Boolean> then) {
+  public void syncWithChecksums(Consumer<Boolean> then) {
     if (copy.failsNextSync || !copy.isSyncable()) {
       then.accept(false);
       return;
