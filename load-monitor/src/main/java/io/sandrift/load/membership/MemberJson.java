@@ -3,6 +3,7 @@ package io.sandrift.load.membership;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.time.Instant;
@@ -33,7 +34,7 @@ final class MemberJson {
       @Nullable Double weight,
       String version,
       String started,
-      @Nullable String accessDefaults) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable String accessDefaults) {}
 
   private MemberJson() {}
 
