@@ -63,6 +63,22 @@ public record Member(
     this(id, dataId, portals, peer, admin, weight, services, version, started, Set.of(), "", "");
   }
 
+  /** Creates a member that doesn't say by which settings it admits hosts. */
+  public Member(
+      ServerId id,
+      UUID dataId,
+      List<String> portals,
+      String peer,
+      String admin,
+      double weight,
+      Set<String> services,
+      String version,
+      Instant started,
+      Set<String> abilities,
+      String zone) {
+    this(id, dataId, portals, peer, admin, weight, services, version, started, abilities, zone, "");
+  }
+
   /** Creates a member without a zone. */
   public Member(
       ServerId id,

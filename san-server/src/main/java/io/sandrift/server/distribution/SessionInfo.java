@@ -44,6 +44,43 @@ public record SessionInfo(
     @Nullable String loginRefusal,
     @Nullable String drainObstacle) {
 
+  /** A session whose host may log in again, and that doesn't hold up a drain. */
+  public SessionInfo(
+      String id,
+      String client,
+      String isid,
+      String address,
+      String target,
+      String volume,
+      String service,
+      String server,
+      long sinceMillis,
+      long commands,
+      long bytesRead,
+      long bytesWritten,
+      @Nullable String movingTo,
+      @Nullable Assignment why,
+      @Nullable String user) {
+    this(
+        id,
+        client,
+        isid,
+        address,
+        target,
+        volume,
+        service,
+        server,
+        sinceMillis,
+        commands,
+        bytesRead,
+        bytesWritten,
+        movingTo,
+        why,
+        user,
+        null,
+        null);
+  }
+
   /** The initiator's address, without the port; empty if it is no longer known. */
   public Optional<InetAddress> initiatorAddress() {
     int colon = address.lastIndexOf(':');
