@@ -165,7 +165,34 @@ final class GossipBench implements AutoCloseable {
     private Sample sample() {
       double depth = isRestless ? 32 * random.nextDouble() : 8;
       Instant now = clock.instant();
-      return new Sample(id, ++sequence, now, Duration.ofSeconds(1), CLIENTS, depth, 32, 12_345, 6789, 50_565_120, 27_807_744, 183.2, 912.4, 301.7, 0.41, 0.22, 123_456_789, 12.3, 0, 0.004, 123_456_789_012L, 987_654_321_098L, resources(), clients(now), 0, null);
+      return new Sample(
+          id,
+          ++sequence,
+          now,
+          Duration.ofSeconds(1),
+          CLIENTS,
+          depth,
+          32,
+          12_345,
+          6789,
+          50_565_120,
+          27_807_744,
+          183.2,
+          912.4,
+          301.7,
+          0.41,
+          0.22,
+          123_456_789,
+          12.3,
+          0,
+          0.004,
+          123_456_789_012L,
+          987_654_321_098L,
+          resources(),
+          clients(now),
+          0,
+          null,
+          null);
     }
 
     private List<ResourceLoad> resources() {

@@ -1,10 +1,5 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.net.peer.Feature;
-import io.sandrift.server.hosting.fencing.AbandonedLogins;
-import io.sandrift.server.hosting.fencing.LostLogins;
-import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
-
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
@@ -13,25 +8,29 @@ import io.sandrift.load.monitor.LoadMonitor;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
-import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.Liveness;
+import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.server.block.ExtentUsage;
-import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.HostedLineage;
-import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.iscsi.LoginWindow;
+import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.hosting.fencing.AbandonedLogins;
+import io.sandrift.server.hosting.fencing.LostLogins;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.lun.LogicalUnits;
+import io.sandrift.server.iscsi.LoginWindow;
+import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.cache.ZnodeWatch;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.cache.ZnodeWatch;
-import io.sandrift.volume.partition.PartitionStateWriter;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
+import io.sandrift.volume.partition.PartitionStateWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,9 +54,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;
 
 /**
- * Simulates a server's use of ZooKeeper, with the real classes for membership and its lease, gossip,
- * logins, partition maps. It has no data, and other servers answer at once. It is in this package
- * to reach the classes of logins.
+ * Simulates a server's use of ZooKeeper, with the real classes for membership and its lease,
+ * gossip, logins, partition maps. It has no data, and other servers answer at once. It is in this
+ * package to reach the classes of logins.
  */
 final class SimulatedServer {
   static final int SESSIONS = 1000;
@@ -294,7 +293,34 @@ final class SimulatedServer {
   }
 
   private Sample sample() {
-    return new Sample(id, ++samples, Instant.now(), LoadMonitor.WINDOW, SESSIONS, 8, 32, 12_000, 6000, 5e7, 3e7, 180, 900, 300, 0.4, 0.2, 1 << 27, 12, 0, 0, 1L << 40, 1L << 43, List.of(), heaviest, 0, null);
+    return new Sample(
+        id,
+        ++samples,
+        Instant.now(),
+        LoadMonitor.WINDOW,
+        SESSIONS,
+        8,
+        32,
+        12_000,
+        6000,
+        5e7,
+        3e7,
+        180,
+        900,
+        300,
+        0.4,
+        0.2,
+        1 << 27,
+        12,
+        0,
+        0,
+        1L << 40,
+        1L << 43,
+        List.of(),
+        heaviest,
+        0,
+        null,
+        null);
   }
 
   /** A volume without data. */
@@ -304,6 +330,7 @@ final class SimulatedServer {
     public LineageSpec spec() {
       return LineageSpec.of(volume);
     }
+
     @Override
     public LineageGates gates() {
       throw new UnsupportedOperationException();

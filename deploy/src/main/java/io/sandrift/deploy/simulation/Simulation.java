@@ -445,7 +445,8 @@ final class Simulation {
                 service.failed(),
                 null,
                 false,
-                ""));
+                "",
+                null));
       }
     }
     return new Sample(
@@ -474,7 +475,8 @@ final class Simulation {
         List.of(),
         listed,
         0,
-        service.waits(answers * demand));
+        service.waits(answers * demand),
+        null);
   }
 
   private Instant now() {

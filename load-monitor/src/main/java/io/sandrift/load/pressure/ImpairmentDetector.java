@@ -1,5 +1,6 @@
 package io.sandrift.load.pressure;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
@@ -47,6 +48,7 @@ public final class ImpairmentDetector {
 
   private final PressureFormula formula;
   private final double linkBytesPerSecond;
+  private final FullLinkDetector fullLinks;
 
   private @Nullable Bottleneck suspected;
   private int windows;
@@ -68,6 +70,7 @@ public final class ImpairmentDetector {
    */
   public ImpairmentDetector(PressureFormula formula, double linkBytesPerSecond) {
     this.formula = formula;
+    this.fullLinks = new FullLinkDetector(formula);
     this.linkBytesPerSecond = linkBytesPerSecond;
   }
 
@@ -76,11 +79,20 @@ public final class ImpairmentDetector {
     return found;
   }
 
-  /** Evaluates the server's next sample, and returns it with the current finding. */
+  /**
+   * Evaluates the server's next sample, and returns it with the current finding, and with whether
+   * its link is full.
+   */
   public Sample evaluate(Sample own, TypicalServer typical) {
     update(own, typical);
     double usualMillis = typical.pressure(Bottleneck.PROCESSOR) * PressureFormula.WORK_WAIT_MILLIS;
-    return own.with(own.knownWaits().with(found, usualMillis));
+    Sample judged = own.with(own.knownWaits().with(found, usualMillis));
+    Link link = own.link();
+    if (link == null) {
+      return judged;
+    }
+    boolean seemsSlow = suspected != null && PressureFormula.isWaitFor(link, suspected);
+    return judged.with(link.withFull(fullLinks.isFull(own, link, seemsSlow)));
   }
 
   private void update(Sample own, TypicalServer typical) {
@@ -114,6 +126,17 @@ public final class ImpairmentDetector {
   }
 
   private boolean isWorseThanOthers(Bottleneck cause, Sample own, TypicalServer typical) {
+    Link link = own.link();
+    if (link != null
+        && PressureFormula.isWaitFor(link, cause)
+        && fullLinks.carriesItsSetSpeed(link)) {
+      return false;
+    }
+    // A server also works for the sessions of others, so its link may carry more than theirs.
+    if (cause == Bottleneck.PEERS
+        && typical.peerBytesPerSecond() < SAME_WORK * TypicalServer.peerBytesPerSecond(own)) {
+      return false;
+    }
     if (cause == Bottleneck.LINK) {
       return work(cause, own) < SLOW_LINK * expectedWork(cause, typical);
     }

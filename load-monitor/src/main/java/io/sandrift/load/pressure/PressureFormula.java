@@ -1,5 +1,6 @@
 package io.sandrift.load.pressure;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.pressure.Pressure.Part;
 import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Impairment;
@@ -17,7 +18,7 @@ import java.util.Map;
  * DEPTH    (in flight − held by hosts) / knee
  * LATENCY  log(p99 / unloaded p99) / log(latency ratio), at most 1,
  *          × min(1, in flight / (depth share × knee))
- * NETWORK  share of its speed in use
+ * NETWORK  share of its speed in use; for a full link at least 1, and the waits for it
  * STORAGE  the largest of: dirty bytes / limit, flush time / limit, share of time stalled
  * CPU      (share in use − guard) / (1 − guard), 0 below the guard
  *
@@ -76,11 +77,25 @@ public final class PressureFormula {
       if (cause != null) {
         double kept = impairment != null && impairment.cause() == cause ? impairment.pressure() : 0;
         double now = cause == Bottleneck.PROCESSOR ? processor(sample) : measured(sample, cause);
+        if (isWaitForFullLink(sample, cause)) {
+          parts.merge(Part.NETWORK, Math.max(1, now), Math::max);
+          now = 0;
+        }
         parts.put(part, Math.max(now, kept));
       }
     }
     double largest = parts.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
     return new Pressure(largest, parts);
+  }
+
+  /** A full link delays everything that crosses it, so those waits have no cause of their own. */
+  private static boolean isWaitForFullLink(Sample sample, Bottleneck cause) {
+    Link link = sample.link();
+    return link != null && link.isFull() && isWaitFor(link, cause);
+  }
+
+  static boolean isWaitFor(Link link, Bottleneck cause) {
+    return cause == Bottleneck.PEERS || (cause == Bottleneck.LINK && link.carriesHosts());
   }
 
   /** The pressure of one bottleneck in this sample's window, whatever was found earlier. */

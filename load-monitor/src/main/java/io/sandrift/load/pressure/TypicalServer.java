@@ -1,5 +1,6 @@
 package io.sandrift.load.pressure;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Sample;
 import java.util.Collection;
@@ -15,7 +16,8 @@ import java.util.function.ToDoubleFunction;
  * @param knee the queue depth above which latency climbs, as the median of all servers; the other
  *     figures cover only the servers that serve commands
  * @param work commands per second, where large commands count as several
- * @param linkBytesPerSecond in the busier direction
+ * @param linkBytesPerSecond on the link to the hosts, in the busier direction
+ * @param peerBytesPerSecond likewise on the link to the other servers; 0 if that isn't measured
  * @param pressures the measured pressure (normalised load) of each bottleneck
  * @param loopDelayMillis of the servers whose event loops are late
  */
@@ -23,6 +25,7 @@ public record TypicalServer(
     double knee,
     double work,
     double linkBytesPerSecond,
+    double peerBytesPerSecond,
     Map<Bottleneck, Double> pressures,
     double loopDelayMillis) {
 
@@ -42,6 +45,7 @@ public record TypicalServer(
         median(samples, Sample::knee),
         median(measuring, TypicalServer::work),
         median(busy, TypicalServer::linkBytesPerSecond),
+        median(busy, TypicalServer::peerBytesPerSecond),
         pressures,
         median(late, TypicalServer::loopDelay));
   }
@@ -55,7 +59,15 @@ public record TypicalServer(
   }
 
   static double linkBytesPerSecond(Sample sample) {
-    return Math.max(sample.readBytesPerSecond(), sample.writtenBytesPerSecond());
+    Link link = sample.link();
+    return link != null && link.carriesHosts()
+        ? link.traffic().busier()
+        : Math.max(sample.readBytesPerSecond(), sample.writtenBytesPerSecond());
+  }
+
+  static double peerBytesPerSecond(Sample sample) {
+    Link link = sample.link();
+    return link == null ? 0 : link.traffic().busier();
   }
 
   private static double loopDelay(Sample sample) {

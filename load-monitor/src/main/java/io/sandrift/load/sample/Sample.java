@@ -1,5 +1,6 @@
 package io.sandrift.load.sample;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param clients the heaviest sessions on this server, heaviest first; bounded
  * @param guaranteedIops the sum of the minimums of the volumes that have sessions here
  * @param waits what clients wait for; null if the server is too old to measure it
+ * @param link its link to the other servers; null on loopback, and from release 0.8
  */
 public record Sample(
     ServerId server,
@@ -64,7 +66,8 @@ public record Sample(
     List<ResourceLoad> resources,
     List<SessionLoad> clients,
     long guaranteedIops,
-    @Nullable Waits waits) {
+    @Nullable Waits waits,
+    @Nullable Link link) {
 
   public Sample {
     resources = List.copyOf(resources);
@@ -83,12 +86,21 @@ public record Sample(
 
   /** The server's own figures, without resources and clients. */
   public Sample totals() {
-    return with(List.of(), List.of(), waits);
+    return with(List.of(), List.of(), waits, link);
   }
 
   /** The same sample with other waits. */
   public Sample with(Waits others) {
-    return with(resources, clients, others);
+    return with(resources, clients, others, link);
+  }
+
+  /** The same sample with another link. */
+  public Sample with(Link other) {
+    return with(resources, clients, waits, other);
+  }
+
+  public boolean hasFullLink() {
+    return link != null && link.isFull();
   }
 
   /** The waits; none if the server doesn't measure them. */
@@ -102,7 +114,10 @@ public record Sample(
   }
 
   private Sample with(
-      List<ResourceLoad> newResources, List<SessionLoad> newClients, @Nullable Waits newWaits) {
+      List<ResourceLoad> newResources,
+      List<SessionLoad> newClients,
+      @Nullable Waits newWaits,
+      @Nullable Link newLink) {
     return new Sample(
         server,
         sequence,
@@ -129,6 +144,7 @@ public record Sample(
         newResources,
         newClients,
         guaranteedIops,
-        newWaits);
+        newWaits,
+        newLink);
   }
 }

@@ -5,6 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.load.link.DataSpread;
+import io.sandrift.load.link.Following;
+import io.sandrift.load.link.Link;
+import io.sandrift.load.link.SessionTraffic;
+import io.sandrift.load.link.Traffic;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -14,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -111,7 +117,8 @@ public final class SampleJson {
           resources,
           clients,
           (long) number(node, "guaranteedIops"),
-          node.has("waits") ? waits(node.path("waits")) : null);
+          node.has("waits") ? waits(node.path("waits")) : null,
+          node.has("link") ? link(node.path("link")) : null);
     } catch (IllegalArgumentException | DateTimeParseException e) {
       throw new SampleFormatException("an invalid sample: " + e.getMessage(), e);
     }
@@ -155,7 +162,61 @@ public final class SampleJson {
     if (waits != null) {
       put(node.putObject("waits"), waits);
     }
+    Link link = sample.link();
+    if (link != null) {
+      put(node.putObject("link"), link);
+    }
     return node.put("usedBytes", sample.usedBytes()).put("capacityBytes", sample.capacityBytes());
+  }
+
+  private static void put(ObjectNode node, Link link) {
+    put(node, "in", link.traffic().received());
+    put(node, "out", link.traffic().sent());
+    put(node, "speed", link.speed());
+    node.put("set", link.isSpeedSet()).put("hosts", link.carriesHosts()).put("full", link.isFull());
+  }
+
+  private static Link link(JsonNode node) {
+    return new Link(
+        new Traffic(number(node, "in"), number(node, "out")),
+        number(node, "speed"),
+        node.path("set").asBoolean(),
+        node.path("hosts").asBoolean(),
+        node.path("full").asBoolean());
+  }
+
+  private static void put(ObjectNode node, SessionTraffic traffic) {
+    put(node, "read", traffic.readBytes());
+    put(node, "written", traffic.writtenBytes());
+    put(node, "copies", traffic.data().copies());
+    node.put("following", name(traffic.following()));
+    ObjectNode led = node.putObject("led");
+    ObjectNode held = node.putObject("held");
+    traffic
+        .data()
+        .shares()
+        .forEach(
+            (server, share) -> {
+              putUnlessZero(led, server.value(), share.led());
+              put(held, server.value(), share.held());
+            });
+  }
+
+  private static SessionTraffic traffic(JsonNode node) {
+    Map<ServerId, DataSpread.Share> shares = new HashMap<>();
+    for (Map.Entry<String, JsonNode> held : node.path("held").properties()) {
+      shares.put(
+          new ServerId(held.getKey()),
+          new DataSpread.Share(number(node.path("led"), held.getKey()), finite(held.getValue())));
+    }
+    return new SessionTraffic(
+        number(node, "read"),
+        number(node, "written"),
+        new DataSpread(number(node, "copies"), shares),
+        Arrays.stream(Following.values())
+            .filter(each -> name(each).equals(node.path("following").asText()))
+            .findAny()
+            .orElse(Following.NOTHING));
   }
 
   private static void put(ObjectNode node, Waits waits) {
@@ -200,8 +261,8 @@ public final class SampleJson {
     return null;
   }
 
-  private static String name(Bottleneck cause) {
-    return cause.name().toLowerCase(Locale.ROOT);
+  private static String name(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
   }
 
   private static ObjectNode resource(ResourceLoad load) {
@@ -235,6 +296,10 @@ public final class SampleJson {
     if (!load.zone().isEmpty()) {
       node.put("zone", load.zone());
     }
+    SessionTraffic traffic = load.traffic();
+    if (traffic != null) {
+      put(node.putObject("traffic"), traffic);
+    }
     ObjectNode locality = node.putObject("locality");
     load.locality().entrySet().stream()
         .sorted(Map.Entry.<ServerId, Double>comparingByValue().reversed())
@@ -261,7 +326,8 @@ public final class SampleJson {
         number(node, "failed"),
         node.has("home") ? new ServerId(text(node, "home")) : null,
         node.path("hostAtHome").asBoolean(),
-        node.path("zone").asText(""));
+        node.path("zone").asText(""),
+        node.has("traffic") ? traffic(node.path("traffic")) : null);
   }
 
   private static void fill(ArrayNode array, List<ObjectNode> from, int bytes) {

@@ -1,5 +1,6 @@
 package io.sandrift.load.sample;
 
+import io.sandrift.load.link.SessionTraffic;
 import io.sandrift.load.membership.ServerId;
 import java.time.Instant;
 import java.util.Map;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param isHostAtHome whether {@code homeServer} runs on the host's own machine
  * @param zone the zone (such as a room) in which the session should stay, which is its host's.
  *     Empty if the host has none, if the session is idle, or if the host uses multipath
+ * @param traffic what decides its cost for the servers' links; null unless some link is busy, which
+ *     keeps samples small
  */
 public record SessionLoad(
     String session,
@@ -42,7 +45,8 @@ public record SessionLoad(
     double failedShare,
     @Nullable ServerId homeServer,
     boolean isHostAtHome,
-    String zone) {
+    String zone,
+    @Nullable SessionTraffic traffic) {
 
   public SessionLoad {
     locality = Map.copyOf(locality);
@@ -74,7 +78,8 @@ public record SessionLoad(
         0,
         null,
         false,
-        "");
+        "",
+        null);
   }
 
   /** The mean number of commands that the host waits for, in the server or on the link. */

@@ -1,5 +1,6 @@
 package io.sandrift.load.view;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.sample.Impairment;
@@ -56,6 +57,11 @@ public record ServerLoad(
   /** How many sessions it had at its last sample. */
   public int sessions() {
     return sample == null ? 0 : sample.sessions();
+  }
+
+  /** Its link to the other servers; null if it has reported none. */
+  public @Nullable Link link() {
+    return sample == null ? null : sample.link();
   }
 
   /** The server's finding that it serves worse than others; null if it has none. */

@@ -183,6 +183,7 @@ class ImpairmentDetectorTest {
         List.of(),
         List.of(),
         0,
-        waits);
+        waits,
+        null);
   }
 }

@@ -54,8 +54,10 @@ class SampleJsonTest {
                   0,
                   null,
                   false,
-                  "east")),
+                  "east",
+                  null)),
           0,
+          null,
           null);
 
   @Test

@@ -55,6 +55,7 @@ public final class Samples {
         List.of(),
         List.of(),
         0,
+        null,
         null);
   }
 
@@ -87,6 +88,7 @@ public final class Samples {
         s.resources(),
         s.clients(),
         0,
+        null,
         null);
   }
 
@@ -118,6 +120,7 @@ public final class Samples {
         resources,
         clients,
         0,
+        null,
         null);
   }
 }

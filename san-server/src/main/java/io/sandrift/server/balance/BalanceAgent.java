@@ -1,5 +1,6 @@
 package io.sandrift.server.balance;
 
+import io.sandrift.load.link.Following;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.CalmReadings;
 import io.sandrift.load.task.Worker;
@@ -17,6 +18,7 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ReplicaMove;
@@ -27,6 +29,7 @@ import io.sandrift.volume.balance.ServerReport.InZone;
 import io.sandrift.volume.balance.ServerReport.Mount;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
 import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionMap;
@@ -177,6 +180,20 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
   @Override
   public void answeredAfter(ServerId server, long nanos) {
     link.answeredAfter(server, nanos);
+  }
+
+  /** What the planner would bring along if a lineage's session here moved. On any thread. */
+  public Following following(HostedLineage lineage) {
+    Locality locality = lineage.spec().locality();
+    BalanceMode mode = table.mode();
+    if (locality == Locality.SHARED
+        || local.qos.sessionsOf(lineage.spec().name()) > 1
+        || !mode.allows(BalanceMode.ROLES)) {
+      return Following.NOTHING;
+    }
+    return locality != Locality.STRIPED && mode == BalanceMode.FULL
+        ? Following.COPIES
+        : Following.PRIMARIES;
   }
 
   /** A disk's activity, as last reported. On any thread. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.balance;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.OwnLink;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.PeerTraffic;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -50,18 +52,24 @@ public final class LinkGauge {
   private final PeerRpc calls;
   private final MeasurementInterference disturbances;
   private final Supplier<PeerTraffic> traffic;
+  private final Supplier<Optional<OwnLink>> own;
   private final Map<ServerId, Delay> delays = new ConcurrentHashMap<>();
   private final SpeedProbe<List<Long>> probe =
       new SpeedProbe<>(SpeedProbe.LENGTH, Integer.MAX_VALUE / 2);
 
   /**
-   * @param traffic begins to count this server's traffic
+   * @param traffic begins to count this server's traffic with the others
+   * @param own counts the hosts' traffic too, with which a probe shares the link
    */
   public LinkGauge(
-      PeerCalls calls, Supplier<PeerTraffic> traffic, MeasurementInterference disturbances) {
+      PeerCalls calls,
+      Supplier<PeerTraffic> traffic,
+      Supplier<Optional<OwnLink>> own,
+      MeasurementInterference disturbances) {
     this.disturbances = disturbances;
     this.calls = new PeerRpc(calls);
     this.traffic = traffic;
+    this.own = own;
   }
 
   void start() {
@@ -112,7 +120,13 @@ public final class LinkGauge {
             echoed.add(calls.ask(peer, ECHO, new byte[ECHO_BYTES], ECHO_TIMEOUT).join().length);
           }
         },
-        () -> Stream.concat(Stream.of(echoed.sum()), counted.bytes().stream()).toList(),
+        () ->
+            Stream.of(
+                    List.of(echoed.sum()),
+                    counted.bytes(),
+                    own.get().map(OwnLink::bytes).orElse(List.of()))
+                .flatMap(List::stream)
+                .toList(),
         () -> disturbances.affect(peer),
         counted::close);
   }

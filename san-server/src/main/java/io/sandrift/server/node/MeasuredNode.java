@@ -1,5 +1,7 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.link.DataSpread;
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.ServerLoad;
@@ -18,10 +20,12 @@ import io.sandrift.server.monitoring.metrics.MeasuredSession;
 import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.server.monitoring.waits.Probes;
 import io.sandrift.server.monitoring.waits.ServerProbes;
+import io.sandrift.server.net.OwnLink;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Supplies the load sampler with the activity of this server's sessions, partitions and disks. */
 final class MeasuredNode implements MeasuredServer {
@@ -42,7 +46,10 @@ final class MeasuredNode implements MeasuredServer {
   private final HostedLineages volumes;
   private final Qos qos;
   private final Probes probes;
-  private final Supplier<SystemLoad> load;
+  private final NodeLoad load;
+
+  /** A session lists the shares of this many servers. Those of the others are small. */
+  private static final int LISTED_HOLDERS = 8;
 
   /** On a very slow link, a command's data are in flight for several samples. */
   private static final int ACTIVE_SAMPLES = 20;
@@ -60,13 +67,16 @@ final class MeasuredNode implements MeasuredServer {
       VolumeTargets targets,
       HostedLineages volumes,
       Qos qos,
-      Supplier<SystemLoad> load) {
+      NodeLoad load) {
     this.load = load;
     this.cluster = cluster;
     this.portals = cluster.portals();
     this.probes =
         new ServerProbes(
-            portals.server().eventLoops(), cluster.peers().links(), disks.first().store().times());
+            portals.server().eventLoops(),
+            cluster.peers().links(),
+            disks.first().store().times(),
+            this::isCongested);
     this.self = self;
     this.disks = disks;
 
@@ -79,13 +89,17 @@ final class MeasuredNode implements MeasuredServer {
   public List<MeasuredSession> sessions() {
     List<MeasuredSession> measured = new ArrayList<>();
     Map<Session, Commands> commands = new HashMap<>();
+    boolean isAnyLinkBusy =
+        load.get().alive().stream()
+            .map(MeasuredNode::linkOf)
+            .anyMatch(its -> its != null && its.isBusy());
     for (Session session : portals.server().listSessions()) {
       if (!session.identity().isDiscovery()) {
         long count = session.counters().commands();
         Commands last = lastCommands.getOrDefault(session, new Commands(0, ACTIVE_SAMPLES));
         int idle = count == last.count() ? Math.min(ACTIVE_SAMPLES, last.idleSamples() + 1) : 0;
         commands.put(session, new Commands(count, idle));
-        measured.add(session(session, idle < ACTIVE_SAMPLES));
+        measured.add(session(session, idle < ACTIVE_SAMPLES, isAnyLinkBusy));
       }
     }
     lastCommands = commands;
@@ -124,6 +138,27 @@ final class MeasuredNode implements MeasuredServer {
   }
 
   @Override
+  public Optional<OwnLink> link() {
+    return load.ownLink();
+  }
+
+  /**
+   * Of two servers of unknown speed that wait for each other, the one that carries more is full.
+   */
+  private boolean isCongested(ServerId peer) {
+    SystemLoad all = load.get();
+    Link its = linkOf(all.find(peer));
+    Link own = linkOf(all.find(self));
+    return its != null
+        && its.isFull()
+        && (its.isSpeedSet() || own == null || own.traffic().busier() < its.traffic().busier());
+  }
+
+  private static @Nullable Link linkOf(@Nullable ServerLoad server) {
+    return server == null ? null : server.link();
+  }
+
+  @Override
   public List<Sample> otherServers() {
     return load.get().alive().stream()
         .filter(server -> !server.server().equals(self))
@@ -150,7 +185,7 @@ final class MeasuredNode implements MeasuredServer {
     return disks.usage().less(volumes.trashBytes());
   }
 
-  private MeasuredSession session(Session session, boolean isActive) {
+  private MeasuredSession session(Session session, boolean isActive, boolean needsData) {
     SessionCounters counters = session.counters();
     String target = session.identity().targetName();
     Target presented = target == null ? null : portals.targets().find(target);
@@ -161,7 +196,8 @@ final class MeasuredNode implements MeasuredServer {
         presented == null ? "" : presented.service(),
         Instant.ofEpochMilli(session.sinceMillis()),
         counters.ended(),
-        counters.bytesRead() + counters.bytesWritten(),
+        counters.bytesRead(),
+        counters.bytesWritten(),
         counters.busyNanos(),
         counters.inFlight(),
         target == null
@@ -174,6 +210,21 @@ final class MeasuredNode implements MeasuredServer {
         beside.isPresent(),
         isActive && presented != null && !presented.multipath()
             ? cluster.zones().ofHost(session.clientAddress().getHostAddress())
-            : "");
+            : "",
+        target != null && isActive && needsData ? dataOf(target) : null);
+  }
+
+  private MeasuredSession.@Nullable Data dataOf(String target) {
+    return targets
+        .lineageOf(target)
+        .flatMap(volumes::hosted)
+        .map(
+            lineage ->
+                new MeasuredSession.Data(
+                    DataSpread.of(
+                            lineage.map().entries().stream().map(PartitionState::inSync).toList())
+                        .shortened(self, LISTED_HOLDERS),
+                    load.following(lineage)))
+        .orElse(null);
   }
 }

@@ -76,7 +76,10 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             local,
             table,
             new LinkGauge(
-                peers.bulk(), () -> PeerTraffic.of(peers.server(), peers.links()), disturbances),
+                peers.bulk(),
+                () -> PeerTraffic.of(peers.server(), peers.links()),
+                data.load()::ownLink,
+                disturbances),
             cluster::servers,
             (volume, partitions) ->
                 InZone.at(
@@ -97,6 +100,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             disturbances);
     parts.add(agent).start(peers.calls());
     data.replication().follow(agent);
+    data.load().followWith(agent::following);
     data.disks().service().reportWith(agent::activity, table::state);
     DiskOrServer self = DiskOrServer.of(storage.self());
     data.load()

@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.admin.cluster.TokenFindings;
 import io.sandrift.server.admin.query.ZoneQuery;
 import io.sandrift.server.admin.volumes.CopyRaiser;
@@ -141,8 +142,9 @@ final class NodeFindings {
     findings.addAll(volumes.upkeep().compression().findings());
     Runtime heap = Runtime.getRuntime();
     double heapShare = (double) (heap.totalMemory() - heap.freeMemory()) / heap.maxMemory();
-    Optional.ofNullable(volumes.data().load().get().find(self))
-        .map(load -> LoadFindings.of(load, heapShare))
+    SystemLoad all = volumes.data().load().get();
+    Optional.ofNullable(all.find(self))
+        .map(load -> LoadFindings.of(load, all, heapShare))
         .ifPresent(findings::addAll);
     findings.addAll(ofCatalog());
     findings.addAll(

@@ -1,5 +1,7 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.link.Following;
+import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.LoadMonitor;
@@ -16,6 +18,7 @@ import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.load.view.TrendPoint;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.monitoring.metrics.CommandMetrics;
@@ -24,8 +27,10 @@ import io.sandrift.server.monitoring.metrics.MeasuredServer;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.SamplerOptions;
 import io.sandrift.server.monitoring.metrics.ServerSampler;
+import io.sandrift.server.net.OwnLink;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
@@ -37,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +71,10 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private volatile ServerAvailability availability = ServerAvailability.EVERYTHING;
   private final CommandMetrics commands = new CommandMetrics(measurements);
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
+  private volatile Function<HostedLineage, Following> following = lineage -> Following.NOTHING;
+  private volatile boolean hasLookedForLink;
+  private volatile Optional<OwnLink> ownLink = Optional.empty();
+  private final Membership membership;
   private final LoadMonitor monitor;
   private final NodeDirectory nodes;
 
@@ -84,6 +94,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     this.qos = access.qos();
     TargetPortals portals = cluster.portals();
     this.server = new MeasuredNode(self, disks, cluster, access.targets(), volumes, qos, this);
+    this.membership = cluster.membership();
     this.reporter = reporter(settings);
     this.link =
         new SimulatedLink(
@@ -178,6 +189,34 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     if (toNode != null) {
       toNode.start();
     }
+  }
+
+  private static Optional<OwnLink> linkOf(Member own) {
+    return OwnLink.find(
+        HostPort.parse(own.peer()).host(),
+        own.portals().stream().map(portal -> HostPort.parse(portal).host()).toList());
+  }
+
+  /** This server's link to the others; empty on loopback, and until it is a member. */
+  Optional<OwnLink> ownLink() {
+    if (!hasLookedForLink) {
+      for (Member member : membership.members()) {
+        if (member.id().equals(self)) {
+          ownLink = linkOf(member);
+          hasLookedForLink = true;
+        }
+      }
+    }
+    return ownLink;
+  }
+
+  Following following(HostedLineage lineage) {
+    return following.apply(lineage);
+  }
+
+  /** Connects the data planner, which starts later, and knows what follows a volume's session. */
+  void followWith(Function<HostedLineage, Following> planner) {
+    following = planner;
   }
 
   /** Returns the directory of which servers share a machine. */

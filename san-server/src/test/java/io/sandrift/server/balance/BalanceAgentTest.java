@@ -115,7 +115,7 @@ class BalanceAgentTest {
             new BalanceAgent.LocalComponents(
                 A, server.disks, service, server, replicas, qos, () -> false),
             table,
-            new LinkGauge(calls, PeerTraffic::new, any -> false),
+            new LinkGauge(calls, PeerTraffic::new, Optional::empty, any -> false),
             () -> Set.of(A, B),
             (volume, partitions) -> null,
             any -> isDisturbed);

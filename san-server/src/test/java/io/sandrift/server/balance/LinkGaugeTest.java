@@ -10,6 +10,7 @@ import io.sandrift.volume.balance.ServerReport.LatePeer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,8 @@ class LinkGaugeTest {
   private final MemoryPeers peers = new MemoryPeers(server -> !server.equals(C));
   private final Set<ServerId> lagging = ConcurrentHashMap.newKeySet();
   private final LinkGauge gauge =
-      new LinkGauge(peers.at(new ServerId("a")), PeerTraffic::new, lagging::contains);
+      new LinkGauge(
+          peers.at(new ServerId("a")), PeerTraffic::new, Optional::empty, lagging::contains);
 
   @AfterEach
   void close() {
@@ -55,7 +57,7 @@ class LinkGaugeTest {
 
   @Test
   void theLinkIsProbedWithThePromptestPeer() {
-    new LinkGauge(peers.at(B), PeerTraffic::new, any -> false).start();
+    new LinkGauge(peers.at(B), PeerTraffic::new, Optional::empty, any -> false).start();
     answers(40, 1, 100);
 
     gauge.probe(List.of(C, B));
@@ -77,7 +79,7 @@ class LinkGaugeTest {
   @Test
   @Tag("D7")
   void aProbeWithALaggingPeerIsDisturbed() {
-    new LinkGauge(peers.at(B), PeerTraffic::new, any -> false).start();
+    new LinkGauge(peers.at(B), PeerTraffic::new, Optional::empty, any -> false).start();
     lagging.add(B);
 
     gauge.probe(List.of(B));

@@ -25,6 +25,9 @@ public final class HomeServer {
   /** Free space doesn't show what other thin volumes will take, so it must suffice for several. */
   private static final int VOLUMES_TO_FIT = 8;
 
+  /** A server that is fuller than this share becomes the home of no further volume. */
+  public static final double MAX_FILL = 0.7;
+
   private HomeServer() {}
 
   /** Whether a server has enough free space to be the home server of a volume of this full size. */

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution.policy;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * it costs. A server from which moves didn't help is left alone, and a move that hurt its session
  * isn't repeated. Moves that are decided but not yet measured count as done, so that stale samples
  * don't cause a second move.
+ *
+ * <p>A server that is limited by its link to the other servers is left to {@link LinkMoveSearch}.
  */
 final class AdaptivePolicy implements BalancingPolicy {
 
@@ -76,6 +79,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   private final BackendWaitDetector dataWaits = new BackendWaitDetector();
   private final MoveHistory history;
   private final SessionAffinity affinity;
+  private final LinkMoveSearch links;
   private Function<ServerId, String> zones = server -> "";
   private Predicate<ServerId> isStarved = server -> false;
 
@@ -83,6 +87,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     this.rules = rules;
     this.random = random;
     this.history = new MoveHistory(rules);
+    this.links = new LinkMoveSearch(rules);
     this.affinity = new SessionAffinity(rules);
   }
 
@@ -247,10 +252,60 @@ final class AdaptivePolicy implements BalancingPolicy {
     budget.fill(rate, now);
 
     int freeMoveSlots = (int) Math.ceil(rate * UNFINISHED_SECONDS) - pendingMoves.unfinished();
-    List<SessionMove> moves = anyUnequal ? search(service, servers, freeMoveSlots, now) : List.of();
+    List<SessionMove> moves = new ArrayList<>(relieveLinks(service, servers, freeMoveSlots, now));
+    if (anyUnequal) {
+      moves.addAll(search(service, servers, freeMoveSlots - moves.size(), now));
+    }
     return moves.isEmpty() && freeMoveSlots > 0 && !budget.isEmpty()
         ? findReturn(service, servers, now).stream().toList()
         : moves;
+  }
+
+  private List<SessionMove> relieveLinks(
+      String service, List<LoadEstimate> servers, int freeMoveSlots, Instant now) {
+    LinkMoveSearch.Rules allowed =
+        new LinkMoveSearch.Rules() {
+          @Override
+          public boolean mayLeave(SessionLoad session, LoadEstimate from) {
+            return mayMove(session, service, from.sample())
+                && !SessionAffinity.keeps(from, session);
+          }
+
+          @Override
+          public boolean mayArrive(SessionLoad session, LoadEstimate from, LoadEstimate to) {
+            return takesMoves(to, service)
+                && !to.isImpaired()
+                && !isLoadedOtherwise(to)
+                && history.allowsMove(session.session(), from, to, now)
+                && !joinsSibling(session, from.sample(), to.sample());
+          }
+
+          @Override
+          public boolean isInHostsZone(SessionLoad session, LoadEstimate server) {
+            return isIn(session.zone(), server.load());
+          }
+        };
+    List<SessionMove> moves = new ArrayList<>();
+    for (LinkMoveSearch.Found found :
+        links.search(servers, allowed, Math.min(freeMoveSlots, budget.available()), now)) {
+      SessionMove move = found.move();
+      budget.take();
+      pendingMoves.begin(move, 0, 0, now);
+      history.decided(move, found.demand().session(), now);
+      moves.add(move);
+    }
+    return moves;
+  }
+
+  /** Commands also queue at a server whose sessions wait for another one's link. */
+  private static boolean isLoadedOtherwise(LoadEstimate server) {
+    return !server.isLimitedByLink()
+        && server.load().pressure().value() >= NEARLY_FULL
+        && switch (server.load().pressure().largest()) {
+          case CPU, PROCESSOR, ERRORS, NETWORK -> true;
+          case LINK -> !Objects.requireNonNull(server.load().link()).carriesHosts();
+          case DEPTH, LATENCY, STORAGE, DISK, PEERS -> false;
+        };
   }
 
   /** Sends at most one session back to its home server, or into its host's zone. */
@@ -288,7 +343,11 @@ final class AdaptivePolicy implements BalancingPolicy {
       homes.add(inZone);
     }
     LoadEstimate home = session.homeServer() == null ? null : estimates.get(session.homeServer());
-    if (home == null || home == from || home.isImpaired() || !takesMoves(home, session.service())) {
+    if (home == null
+        || home == from
+        || home.isImpaired()
+        || !takesMoves(home, session.service())
+        || isLeftForItsLink(session, home)) {
       return homes;
     }
     // After a restart, the home server first takes its primary roles back.
@@ -299,6 +358,12 @@ final class AdaptivePolicy implements BalancingPolicy {
       homes.add(home);
     }
     return homes;
+  }
+
+  /** A session that a busy link has sent away stays away, so that its data can follow. */
+  private static boolean isLeftForItsLink(SessionLoad session, LoadEstimate home) {
+    Link link = home.load().link();
+    return link != null && link.isBusy() && !session.isHostAtHome();
   }
 
   /** For each zone, the unimpaired server with the lowest pressure that takes sessions. */
@@ -345,6 +410,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       history.succeeded(move, now);
       return;
     }
+    links.failed(move.session());
     PendingSessionMoves.Failed failed = pendingMoves.failed(move.session());
     if (failed != null) {
       LoadEstimate from = estimates.get(move.from());
@@ -472,6 +538,7 @@ final class AdaptivePolicy implements BalancingPolicy {
           Math.min(server.smoothedPressure(), server.load().pressure().value()) >= rules.low();
       if (gives
           && isLoaded
+          && !server.isLimitedByLink()
           && !done.contains(server)
           && !server.isHeld(now)
           && !server.isResting(now)
@@ -611,6 +678,7 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   private boolean isDestination(LoadEstimate to, LoadEstimate from, String service) {
     return to != from
+        && !to.sample().hasFullLink()
         && to.temperature() != Temperature.HOT
         && takesMoves(to, service)
         && predicted(to) < from.smoothedPressure();
@@ -661,13 +729,18 @@ final class AdaptivePolicy implements BalancingPolicy {
             + rules.locality() * leaving * (shareHere - shareThere)
             // Prefer a destination that the move doesn't make hot.
             - Math.max(0, predicted(to) + arriving - mean * rules.leave());
-    if (serves(destination, session.client()) && !servesAnother(source, session)) {
+    if (joinsSibling(session, source, destination)) {
       score -= rules.sibling() * leaving;
       if (score <= rules.minBenefit()) {
         return null;
       }
     }
     return new MoveCandidate(session, to, leaving, arriving, benefit, score);
+  }
+
+  /** Whether a move brings a client's only session at one server to another that it uses. */
+  private static boolean joinsSibling(SessionLoad session, Sample source, Sample destination) {
+    return serves(destination, session.client()) && !servesAnother(source, session);
   }
 
   private static boolean serves(Sample sample, String client) {

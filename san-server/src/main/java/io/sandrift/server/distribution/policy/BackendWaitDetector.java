@@ -32,7 +32,7 @@ final class BackendWaitDetector {
       Sample sample = server.sample();
       if (sample != null
           && server.liveness() != Liveness.DEAD
-          && longestMillis(sample) >= LONG_MILLIS) {
+          && (longestMillis(sample) >= LONG_MILLIS || sample.hasFullLink())) {
         slow.put(server.server(), now);
       }
     }

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution.policy;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.pressure.ImpairmentDetector;
 import io.sandrift.load.pressure.Pressure.Part;
 import io.sandrift.load.pressure.PressureFormula;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +97,7 @@ final class LoadEstimate {
   private Temperature temperature = Temperature.NORMAL;
   private int above;
   private int below;
+  private int fullWindows;
   private Map<String, Double> weights = Map.of();
   private @Nullable Trial trial;
   private Instant heldUntil = Instant.EPOCH;
@@ -208,6 +211,7 @@ final class LoadEstimate {
     boolean known = !now.isBefore(knownSince.plus(rules.smoothing()));
     above = known && smoothedPressure > hotAbove ? above + 1 : 0;
     below = known && smoothedPressure < coldBelow ? below + 1 : 0;
+    fullWindows = sample().hasFullLink() ? fullWindows + 1 : 0;
     isStuck &= smoothedPressure > mean && hasWaits();
     switch (temperature) {
       case NORMAL -> {
@@ -309,6 +313,20 @@ final class LoadEstimate {
     return load.pressure().largest().bottleneck() != null;
   }
 
+  /** Whether its bottleneck is the link that also carries the traffic between the servers. */
+  boolean isLimitedByLink() {
+    Link link = load.link();
+    return link != null
+        && !isImpaired()
+        && (link.isFull()
+            || (load.pressure().largest() == Part.NETWORK && link.share() >= sample().network()));
+  }
+
+  /** Whether that link has been full for some windows, or much busier than the other servers. */
+  boolean needsLinkRelieved() {
+    return isLimitedByLink() && (fullWindows >= rules.windows() || temperature == Temperature.HOT);
+  }
+
   /**
    * Whether the server may still be finding out that it is impaired. It needs two sessions for
    * that, and would otherwise look healthy once they have left.
@@ -343,6 +361,10 @@ final class LoadEstimate {
 
   ServerLoad load() {
     return load;
+  }
+
+  Sample sample() {
+    return Objects.requireNonNull(load.sample());
   }
 
   double smoothedPressure() {

@@ -34,6 +34,11 @@ final class MoveBudget {
     return true;
   }
 
+  /** How many moves may begin now. */
+  int available() {
+    return (int) tokens;
+  }
+
   boolean isEmpty() {
     return tokens < 1;
   }

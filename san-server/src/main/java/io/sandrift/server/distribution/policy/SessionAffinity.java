@@ -1,5 +1,7 @@
 package io.sandrift.server.distribution.policy;
 
+import io.sandrift.load.pressure.Pressure;
+import io.sandrift.load.pressure.Pressure.Part;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.ServerLoad;
@@ -47,7 +49,7 @@ final class SessionAffinity {
   }
 
   /**
-   * Whether a login goes to its home server. The load of the session that it replaces doesn't
+   * Whether a login goes to its home server. The load that its own host has caused there doesn't
    * count.
    *
    * @param predicted the home server's pressure, with the logins that are on their way
@@ -55,20 +57,38 @@ final class SessionAffinity {
    */
   static boolean admits(
       ServerLoad home, AllocationRequest request, double predicted, double elsewhere) {
-    Sample sample = home.sample();
-    double replaced = 0;
-    if (sample != null) {
-      for (SessionLoad session : sample.clients()) {
-        if (session.session().equals(request.session())) {
-          replaced = session.queue() / Math.max(1, sample.knee());
-        }
-      }
-    }
-    double pressure = predicted - Math.min(replaced, home.pressure().value());
+    double pressure = predicted - ownLoad(home, request);
     return home.admits(request.service())
         && !request.refused().contains(home.server())
         && home.impairment() == null
         && pressure <= Math.max(LOADED_PRESSURE, elsewhere);
+  }
+
+  /** The part of a server's pressure that is over, or that a login's own host causes. */
+  private static double ownLoad(ServerLoad home, AllocationRequest request) {
+    Sample sample = home.sample();
+    if (sample == null) {
+      return 0;
+    }
+    Pressure pressure = home.pressure();
+    if (sample.operationsPerSecond() == 0
+        && sample.sessions() <= sample.clients().size()
+        && sample.clients().stream().allMatch(session -> session.queue() < 1)) {
+      // No session works there now. Queues, latency and unflushed data only fade slowly.
+      return pressure.value()
+          - Math.max(
+              pressure.parts().getOrDefault(Part.CPU, 0.0),
+              pressure.parts().getOrDefault(Part.PROCESSOR, 0.0));
+    }
+    double queue = 0;
+    for (SessionLoad session : sample.clients()) {
+      if (session.session().equals(request.session())
+          || (session.client().equals(request.client())
+              && home.server().equals(session.homeServer()))) {
+        queue += session.queue();
+      }
+    }
+    return Math.min(queue / Math.max(1, sample.knee()), pressure.value());
   }
 
   /** Whether a session stays at a server, although others have less pressure. */

@@ -27,7 +27,7 @@ public final class LoadFindings {
   private LoadFindings() {}
 
   /** Judges this server, whose heap is in use to the given share. */
-  public static List<Finding> of(ServerLoad load, double heapShare) {
+  public static List<Finding> of(ServerLoad load, SystemLoad all, double heapShare) {
     Sample sample = load.sample();
     List<Finding> findings = new ArrayList<>();
     if (sample == null) {
@@ -36,6 +36,8 @@ public final class LoadFindings {
     Impairment impairment = load.impairment();
     if (impairment != null) {
       findings.add(new Finding(AlertType.SERVER_IMPAIRED, describe(load.server(), impairment)));
+    } else if (sample.hasFullLink()) {
+      findings.add(new Finding(AlertType.SATURATED, FullLinkAdvice.describe(sample, all)));
     } else if (load.pressure().value() > MAX_PRESSURE
         && load.pressure().largest().bottleneck() != Bottleneck.DISK) {
       findings.add(

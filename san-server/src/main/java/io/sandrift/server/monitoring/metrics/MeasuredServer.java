@@ -2,9 +2,11 @@ package io.sandrift.server.monitoring.metrics;
 
 import io.sandrift.load.sample.Sample;
 import io.sandrift.server.monitoring.waits.Probes;
+import io.sandrift.server.net.OwnLink;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Supplies the counters of sessions, partitions and the store that {@link ServerSampler} reads once
@@ -38,6 +40,11 @@ public interface MeasuredServer {
   /** The probes of this server's waits; asked for once. */
   default Probes probes() {
     return Probes.NONE;
+  }
+
+  /** The link to the other servers; empty on loopback. */
+  default Optional<OwnLink> link() {
+    return Optional.empty();
   }
 
   /** The last samples of the other servers that are alive. */

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.Sampler;
 import io.sandrift.load.pressure.ImpairmentDetector;
@@ -65,6 +66,7 @@ public final class ServerSampler implements Sampler {
   private final long networkBits;
   private final SessionSampler sessions = new SessionSampler();
   private final WaitSampler waits;
+  private final LinkSampler links;
   private final ImpairmentDetector impairments;
 
   private KneeEstimate learned = KneeEstimate.INITIAL;
@@ -114,6 +116,7 @@ public final class ServerSampler implements Sampler {
     this.commands = commands;
     this.options = options;
     this.clock = clock;
+    this.links = new LinkSampler(options.networkBitsPerSecond());
     this.waits = new WaitSampler(server.probes());
     this.impairments =
         new ImpairmentDetector(PressureFormula.DEFAULT, options.networkBitsPerSecond() / 8.0);
@@ -149,6 +152,7 @@ public final class ServerSampler implements Sampler {
     long flushes = CalmReadings.ARE_ON ? 0 : now.store().flushes() - before.store().flushes();
     double read = (now.bytesRead() - before.bytesRead()) / seconds;
     double written = (now.bytesWritten() - before.bytesWritten()) / seconds;
+    Link link = server.link().map(own -> links.endWindow(own, seconds)).orElse(null);
     StoreUsage usage = server.storeUsage();
     List<ResourceLoad> partitions = resourceLoads(seconds);
     Waits waited =
@@ -180,7 +184,7 @@ public final class ServerSampler implements Sampler {
                 ? options.unloadedP99Micros()
                 : learned.unloadedP99Micros(),
             cpu,
-            networkBits == 0 ? 0 : Math.min(1, 8 * Math.max(read, written) / networkBits),
+            networkShare(Math.max(read, written), link),
             dirty(before, now),
             flushes == 0
                 ? 0
@@ -194,10 +198,20 @@ public final class ServerSampler implements Sampler {
             partitions,
             lastCommands.clients(),
             server.guaranteedIops(),
-            CalmReadings.ARE_ON ? Waits.NONE : waited);
+            CalmReadings.ARE_ON ? Waits.NONE : waited,
+            link);
     Sample sample = impairments.evaluate(measured, typical);
     last = sample;
     return sample;
+  }
+
+  /** The use of the link to the hosts or of that to the other servers, whichever is fuller. */
+  private double networkShare(double hostsBytesPerSecond, @Nullable Link link) {
+    if (link != null && link.carriesHosts()) {
+      return link.share();
+    }
+    double toHosts = networkBits == 0 ? 0 : Math.min(1, 8 * hostsBytesPerSecond / networkBits);
+    return link == null ? toHosts : Math.max(toHosts, link.share());
   }
 
   private Commands measureCommands(Totals before, Totals now, double seconds, double cpu) {

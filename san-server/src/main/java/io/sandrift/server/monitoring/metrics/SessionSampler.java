@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.load.link.SessionTraffic;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.server.monitoring.waits.BaselineRtt;
@@ -36,8 +37,10 @@ final class SessionSampler {
 
   /**
    * @param isMeasured false until the session has been here for a whole window
+   * @param written the part of the load's bytes that the host writes
    */
-  private record Known(MeasuredSession counts, SessionLoad load, boolean isMeasured) {}
+  private record Known(
+      MeasuredSession counts, SessionLoad load, boolean isMeasured, double written) {}
 
   /** Ends a window. */
   void endWindow(List<MeasuredSession> present, double seconds) {
@@ -92,7 +95,8 @@ final class SessionSampler {
           now,
           new SessionLoad(
               now.session(), now.client(), now.service(), now.since(), 0, 0, 0, Map.of()),
-          false);
+          false,
+          0);
     }
     MeasuredSession before = last.counts();
     long ended = now.operations() - before.operations();
@@ -110,6 +114,14 @@ final class SessionSampler {
     failures += failed;
     SessionLoad earlier = last.load();
     double share = last.isMeasured() ? ServerSampler.SMOOTHING : 1;
+    double written =
+        toward(last.written(), (now.bytesWritten() - before.bytesWritten()) / seconds, share);
+    double read =
+        toward(
+            earlier.bytesPerSecond() - last.written(),
+            (now.bytesRead() - before.bytesRead()) / seconds,
+            share);
+    MeasuredSession.Data data = now.data();
     return new Known(
         now,
         new SessionLoad(
@@ -118,15 +130,19 @@ final class SessionSampler {
             now.service(),
             now.since(),
             toward(earlier.operationsPerSecond(), ended / seconds, share),
-            toward(earlier.bytesPerSecond(), (now.bytes() - before.bytes()) / seconds, share),
+            read + written,
             toward(earlier.queue(), queue, share),
             locality(now, before, earlier.locality()),
             toward(earlier.linkMillis(), 1000 * wait.linkSeconds(), share),
             toward(earlier.failedShare(), Math.min(1, (double) failed / Math.max(1, ended)), share),
             now.homeServer(),
             now.isHostAtHome(),
-            now.zone()),
-        true);
+            now.zone(),
+            data == null
+                ? null
+                : new SessionTraffic(read, written, data.spread(), data.following())),
+        true,
+        written);
   }
 
   private static double toward(double earlier, double now, double share) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -34,6 +35,7 @@ public final class ServerProbes implements Probes {
   private final Iterable<EventExecutor> loops;
   private final PeerLinks peers;
   private final DiskProbe disk;
+  private final Predicate<ServerId> isCongested;
   private long peerFailures;
 
   /** Guarded by this. */
@@ -67,7 +69,15 @@ public final class ServerProbes implements Probes {
     }
   }
 
-  public ServerProbes(Iterable<EventExecutor> loops, PeerLinks peers, RequestLatencies disk) {
+  /**
+   * @param isCongested whether a peer's own link is full, so that its pings say nothing about ours
+   */
+  public ServerProbes(
+      Iterable<EventExecutor> loops,
+      PeerLinks peers,
+      RequestLatencies disk,
+      Predicate<ServerId> isCongested) {
+    this.isCongested = isCongested;
     this.loops = loops;
     this.peers = peers;
     this.disk = new DiskProbe(disk);
@@ -76,13 +86,14 @@ public final class ServerProbes implements Probes {
   @Override
   public Readings endWindow(boolean isBusy) {
     double delay;
-    Collection<Peer> probed;
+    Map<ServerId, Peer> probed;
     synchronized (this) {
       delay = delays.seconds();
-      probed = links.values();
+      probed = links;
       delays = new Mean();
       links = new HashMap<>();
     }
+    probed.keySet().removeIf(isCongested);
     DiskProbe.Result requests = disk.endWindow();
     long failedBefore = peerFailures;
     peerFailures = peers.failedRequests();
@@ -91,12 +102,12 @@ public final class ServerProbes implements Probes {
       peers.probe(this::pinged);
     }
     return new Readings(
-        typical(probed, peer -> peer.roundTrips.seconds()),
+        typical(probed.values(), peer -> peer.roundTrips.seconds()),
         requests.meanSeconds(),
         requests.inStore(),
         delay,
         peerFailures - failedBefore,
-        typical(probed, Peer::loss));
+        typical(probed.values(), Peer::loss));
   }
 
   /** The lower median, because one slow peer is that peer's trouble. */

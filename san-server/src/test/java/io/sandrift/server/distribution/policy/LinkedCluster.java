@@ -165,7 +165,8 @@ final class LinkedCluster {
                 failing[server],
                 null,
                 false,
-                ""));
+                "",
+                null));
       }
     }
     Waits waits =
@@ -206,6 +207,7 @@ final class LinkedCluster {
         List.of(),
         clients,
         0,
-        server == old ? null : waits);
+        server == old ? null : waits,
+        null);
   }
 }

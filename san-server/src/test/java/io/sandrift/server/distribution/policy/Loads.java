@@ -31,6 +31,7 @@ final class Loads {
   private final ServerId server;
   private Liveness liveness = Liveness.ALIVE;
   private boolean draining;
+  private boolean isFading;
   private Set<String> services = Set.of();
   private double pressure;
   private final Map<Part, Double> parts = new EnumMap<>(Part.class);
@@ -59,6 +60,13 @@ final class Loads {
 
   Loads part(Part part, double value) {
     parts.put(part, value);
+    return this;
+  }
+
+  /** A pressure without any commands. */
+  Loads fading(double value) {
+    pressure = value;
+    isFading = true;
     return this;
   }
 
@@ -136,7 +144,7 @@ final class Loads {
             sessions,
             pressure * knee,
             knee,
-            100 * pressure,
+            isFading ? 0 : 100 * pressure,
             0,
             0,
             0,
@@ -154,7 +162,8 @@ final class Loads {
             List.of(),
             clients,
             0,
-            waits);
+            waits,
+            null);
     return new ServerLoad(
         server,
         liveness,

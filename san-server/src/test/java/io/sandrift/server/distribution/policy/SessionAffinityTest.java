@@ -3,7 +3,9 @@ package io.sandrift.server.distribution.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.pressure.Pressure.Part;
 import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +70,16 @@ class SessionAffinityTest {
   }
 
   @Test
+  void aLoginIsNotDrivenAwayByLoadThatHasEnded() {
+    assertThat(login(Loads.server("a").part(Part.STORAGE, 0.9).fading(0.9).load())).isEqualTo("a");
+  }
+
+  @Test
+  void aLoginAvoidsAHomeServerWhoseProcessorsAreBusyWithoutSessions() {
+    assertThat(login(Loads.server("a").part(Part.CPU, 0.9).fading(0.9).load())).isEqualTo("b");
+  }
+
+  @Test
   void aBurstOfLoginsDoesNotAllGoHome() {
     assertThat(Stream.generate(() -> login(Loads.server("a").pressure(0.4), "other")).limit(20))
         .startsWith("a")
@@ -117,9 +129,11 @@ class SessionAffinityTest {
   private String login(Loads home, String sessionThere) {
     SessionLoad there =
         new SessionLoad(sessionThere, "host", Loads.GOLD, Loads.NOW, 1000, 0, 8, Map.of());
-    SystemLoad load =
-        SystemLoad.of(
-            Loads.NOW, List.of(home.sessions(1).load(List.of(there)), Loads.server("b").load()));
+    return login(home.sessions(1).load(List.of(there)));
+  }
+
+  private String login(ServerLoad home) {
+    SystemLoad load = SystemLoad.of(Loads.NOW, List.of(home, Loads.server("b").load()));
     AllocationRequest request =
         new AllocationRequest(
             "new",

@@ -179,7 +179,8 @@ final class VirtualCluster {
                   0,
                   session.homeServer,
                   false,
-                  session.zone));
+                  session.zone,
+                  null));
     }
     List<ServerLoad> loads = new ArrayList<>();
     knees.forEach(

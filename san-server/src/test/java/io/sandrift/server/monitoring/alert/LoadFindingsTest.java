@@ -34,7 +34,7 @@ class LoadFindingsTest {
             0,
             Instant.EPOCH);
 
-    assertThat(LoadFindings.withoutExplainedStall(LoadFindings.of(load, 0), true))
+    assertThat(LoadFindings.withoutExplainedStall(LoadFindings.of(load, SystemLoad.EMPTY, 0), true))
         .extracting(Finding::type)
         .containsExactly(AlertType.STORE_STALLED);
   }

@@ -200,13 +200,15 @@ class ServerSamplerTest {
         NOON,
         operations,
         operations * 4096,
+        0,
         operations * 1000,
         inFlight,
         owners,
         ConnectionCounts.NONE,
         null,
         false,
-        "");
+        "",
+        null);
   }
 
   private static final class FakeServer implements MeasuredServer {

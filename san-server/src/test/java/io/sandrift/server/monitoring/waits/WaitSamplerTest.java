@@ -138,7 +138,8 @@ class WaitSamplerTest {
             failed,
             null,
             false,
-            ""));
+            "",
+            null));
   }
 
   private Waits waits() {

@@ -1,0 +1,213 @@
+package io.sandrift.server.distribution.policy;
+
+import io.sandrift.load.link.DataSpread;
+import io.sandrift.load.link.Following;
+import io.sandrift.load.link.LinkCost;
+import io.sandrift.load.link.Traffic;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.server.distribution.policy.LinkForecast.Demand;
+import io.sandrift.volume.placement.HomeServer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the session moves that relieve a server whose link to the other servers is its bottleneck.
+ * A session doesn't take all its traffic along from such a server, which may still hold its data.
+ * So a move is judged by the busiest link in the {@link LinkForecast}, and isn't made unless it
+ * lowers that. Not thread-safe.
+ */
+final class LinkMoveSearch {
+
+  /** A moved session counts with its old demand for this long, until it is measured again. */
+  private static final Duration ARRIVAL = Duration.ofSeconds(8);
+
+  /** Links that differ by less than this share count as equally busy. */
+  private static final double NOISE = 0.06;
+
+  /** The busiest link must fall by this share of what the move takes off its source. */
+  private static final double MIN_GAIN = 0.5;
+
+  /** Of the emptiest servers, and of those with most of the data, this many each are tried. */
+  private static final int DESTINATIONS = 3;
+
+  /** The policy's other rules. */
+  interface Rules {
+    boolean mayLeave(SessionLoad session, LoadEstimate from);
+
+    boolean mayArrive(SessionLoad session, LoadEstimate from, LoadEstimate to);
+
+    boolean isInHostsZone(SessionLoad session, LoadEstimate server);
+  }
+
+  /**
+   * A move that is worth making.
+   *
+   * @param before the forecast for the source's link without the move, as a share of its speed
+   * @param after that for the busiest link that the move changes
+   */
+  record Found(Demand demand, LoadEstimate from, LoadEstimate to, double before, double after) {
+
+    SessionMove move() {
+      ServerId destination = to.load().server();
+      DataSpread.Share there = demand.traffic().data().at(destination);
+      Following following = demand.traffic().following();
+      double toCopy = following == Following.COPIES ? Math.max(0, 1 - there.held()) : 0;
+      String data =
+          toCopy > 0.005
+              ? ", once the %d %% of its volume that %s lacks has been copied there"
+                  .formatted(Math.round(100 * toCopy), destination)
+              : "";
+      return new SessionMove(
+          demand.session().session(),
+          demand.server(),
+          destination,
+          String.format(
+              Locale.ROOT,
+              "sessions ask %.0f %% of %s's link; with this one at %s, they ask %.0f %% of the busier link%s",
+              100 * before,
+              demand.server(),
+              destination,
+              100 * after,
+              data),
+          Map.of("link.before", before, "link.after", after, "share.toCopy", toCopy));
+    }
+  }
+
+  private record Moving(Demand demand, Instant until) {}
+
+  private final AdaptiveRules settings;
+  private final Map<String, Moving> moving = new HashMap<>();
+
+  LinkMoveSearch(AdaptiveRules settings) {
+    this.settings = settings;
+  }
+
+  /** Counts a session at its old server again. */
+  void failed(String session) {
+    moving.remove(session);
+  }
+
+  /** Returns up to this many moves, and counts them as begun. */
+  List<Found> search(List<LoadEstimate> servers, Rules rules, int maxMoves, Instant now) {
+    moving.values().removeIf(each -> now.isAfter(each.until));
+    List<LoadEstimate> sources =
+        new ArrayList<>(servers.stream().filter(LoadEstimate::needsLinkRelieved).toList());
+    if (sources.isEmpty() || maxMoves <= 0) {
+      return List.of();
+    }
+    LinkForecast forecast =
+        new LinkForecast(
+            servers.stream().map(LoadEstimate::sample).toList(),
+            moving.values().stream().map(Moving::demand).toList());
+    List<LoadEstimate> linked =
+        servers.stream().filter(server -> forecast.has(server.load().server())).toList();
+    Comparator<LoadEstimate> emptiestFirst =
+        Comparator.comparingDouble(server -> forecast.use(server.load().server()).busier());
+
+    List<Found> moves = new ArrayList<>();
+    while (moves.size() < maxMoves && !sources.isEmpty()) {
+      LoadEstimate from = sources.stream().max(emptiestFirst).orElseThrow();
+      Optional<Found> best =
+          best(from, linked.stream().sorted(emptiestFirst).toList(), forecast, rules);
+      if (best.isEmpty()) {
+        sources.remove(from);
+        continue;
+      }
+      Demand demand = best.get().demand;
+      ServerId to = best.get().to.load().server();
+      forecast.move(demand, to);
+      moving.put(demand.session().session(), new Moving(demand.at(to), now.plus(ARRIVAL)));
+      moves.add(best.get());
+    }
+    return moves;
+  }
+
+  /** Prefers a move that keeps a session in its host's zone, and then the largest gain. */
+  private Optional<Found> best(
+      LoadEstimate from, List<LoadEstimate> emptiestFirst, LinkForecast forecast, Rules rules) {
+    List<Found> found = new ArrayList<>();
+    for (SessionLoad session : from.sample().clients()) {
+      Demand demand = forecast.demandOf(session.session());
+      if (demand != null
+          && demand.server().equals(from.load().server())
+          && !demand.isHostLocal()
+          && rules.mayLeave(session, from)) {
+        destinations(demand, from, emptiestFirst, rules)
+            .forEach(to -> evaluate(demand, from, to, forecast).ifPresent(found::add));
+      }
+    }
+    return found.stream()
+        .min(
+            Comparator.comparing((Found it) -> !rules.isInHostsZone(it.demand.session(), it.to))
+                .thenComparingDouble(Found::after));
+  }
+
+  private static Stream<LoadEstimate> destinations(
+      Demand demand, LoadEstimate from, List<LoadEstimate> emptiestFirst, Rules rules) {
+    DataSpread data = demand.traffic().data();
+    SessionLoad session = demand.session();
+    return Stream.of(
+            emptiestFirst.stream(),
+            emptiestFirst.stream().filter(to -> data.at(to.load().server()).held() > 0),
+            emptiestFirst.stream().filter(to -> rules.isInHostsZone(session, to)))
+        .flatMap(
+            some ->
+                some.filter(to -> to != from && rules.mayArrive(session, from, to))
+                    .limit(DESTINATIONS))
+        .distinct();
+  }
+
+  private Optional<Found> evaluate(
+      Demand demand, LoadEstimate from, LoadEstimate to, LinkForecast forecast) {
+    ServerId source = demand.server();
+    LinkCost leaving = demand.settledCost();
+    LinkCost arriving = demand.at(to.load().server()).settledCost();
+    if (demand.traffic().following() == Following.COPIES && !hasSpaceForAHome(to.sample())) {
+      arriving =
+          LinkCost.of(
+              demand.traffic().with(demand.traffic().data().afterHandover(arriving.server())),
+              arriving.server(),
+              false);
+    }
+    Traffic atSource = forecast.use(source);
+    double before = atSource.busier();
+    double after =
+        atSource.minus(forecast.use(source, leaving)).plus(forecast.use(source, arriving)).busier();
+    double taken = before - after;
+
+    Set<ServerId> others = new HashSet<>(arriving.servers());
+    others.removeIf(server -> server.equals(source) || !forecast.has(server));
+    for (ServerId server : others) {
+      Traffic use = forecast.use(server);
+      double then =
+          use.minus(forecast.use(server, leaving)).plus(forecast.use(server, arriving)).busier();
+      // A third server's small share of the data mustn't block a move because it is busy too.
+      if (server.equals(arriving.server()) || then - use.busier() > MIN_GAIN * taken) {
+        after = Math.max(after, then);
+      }
+    }
+    boolean isWorthwhile =
+        taken > settings.minBenefit()
+            && before - after >= MIN_GAIN * taken
+            && forecast.use(arriving.server()).busier() < (1 - NOISE) * before;
+    return isWorthwhile
+        ? Optional.of(new Found(demand, from, to, before, after))
+        : Optional.empty();
+  }
+
+  private static boolean hasSpaceForAHome(Sample server) {
+    return server.usedBytes() <= HomeServer.MAX_FILL * server.capacityBytes();
+  }
+}
