@@ -91,7 +91,7 @@ record Scenario(
     hardware.forEach(capacity -> within("hardware", capacity, 0.1, 16));
   }
 
-  private static void within(String name, double value, double least, double most) {
+  static void within(String name, double value, double least, double most) {
     if (!(value >= least && value <= most)) {
       throw new IllegalArgumentException(
           name + " is " + value + ", expected " + least + " to " + most);

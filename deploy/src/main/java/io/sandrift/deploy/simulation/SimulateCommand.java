@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Spec;
 /**
  * {@code sandrift simulate}: compares distribution policies, which assign client sessions to
  * servers, on a simulated cluster. It can instead compare the modes of the planner, which moves
- * reads and data off slow disks.
+ * reads and data off slow disks, or show what moves gain when each server has one link.
  */
 @Command(
     name = "simulate",
@@ -49,7 +50,10 @@ import picocli.CommandLine.Spec;
           + " servers run. The same seed gives the same result.",
       "",
       "GOT is the share of their demand that clients got in the last minute. SLOWEST is that share"
-          + " for the worst served twentieth, divided by the median."
+          + " for the worst served twentieth, divided by the median.",
+      "",
+      "With --one-link, BEFORE and AFTER are the hosts' throughput as a share of what the links"
+          + " allow. SLOW counts the servers that were taken for slow, although all are healthy."
     },
     exitCodeList = "1:the picture can't be written; the message says why",
     footer = {
@@ -57,10 +61,16 @@ import picocli.CommandLine.Spec;
       "  sandrift simulate --servers 1000 --clients 100000 --svg policies.svg",
       "  sandrift simulate --servers 1000 --clients 50000 --sick 0.02",
       "  sandrift simulate --servers 1000 --slow-disks 0.02 --minutes 5",
+      "  sandrift simulate --one-link --servers 12 --locality local --reads 0",
       "  sandrift simulate --policy adaptive --policy adaptive,enter=1.3,residence=300",
       "  sandrift simulate --gossip-delay 5 --gossip-loss 0.2 -o json"
     })
 public final class SimulateCommand implements Runnable {
+
+  private static final int HOSTS_OF_A_SERVER = 4;
+  private static final List<String> NOT_ON_ONE_LINK =
+      List.of(
+          "--hardware", "--hot-volumes", "--hot-factor", "--boot", "--groups", "--group-failures", "--sick", "--faults", "--slow-disks", "--no-master", "--svg");
 
   @Option(
       names = "--policy",
@@ -72,7 +82,7 @@ public final class SimulateCommand implements Runnable {
   @Option(names = "--servers", paramLabel = "N", description = "Servers (default 100).")
   private int servers = Scenario.DEFAULT.servers();
 
-  @Option(names = "--clients", paramLabel = "N", description = "Clients (default 5000).")
+  @Option(names = "--clients", paramLabel = "N", description = "Clients (default 5000; with --one-link, 4 for each server).")
   private int clients = Scenario.DEFAULT.clients();
 
   @Option(names = "--minutes", paramLabel = "N", description = "Simulated time (default 15).")
@@ -182,6 +192,9 @@ public final class SimulateCommand implements Runnable {
           "Draw imbalance, clients served and moves over time; - prints the picture alone.")
   private @Nullable Path svg;
 
+  @ArgGroup(exclusive = false)
+  private @Nullable LinkOptions oneLink;
+
   @Mixin private OutputOption output = new OutputOption();
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -191,6 +204,10 @@ public final class SimulateCommand implements Runnable {
     Map<String, PolicySpec> compared;
     try {
       scenario = scenario();
+      if (oneLink != null) {
+        runOnOneLink(scenario, oneLink);
+        return;
+      }
       if (slowDisks != null) {
         compareModes(scenario, slowDisks);
         return;
@@ -218,6 +235,39 @@ public final class SimulateCommand implements Runnable {
             ExitCode.FAILURE, "the picture can't be written: " + FileFailure.describe(e), e);
       }
     }
+  }
+
+  private void runOnOneLink(Scenario common, LinkOptions options) {
+    for (String other : NOT_ON_ONE_LINK) {
+      if (isGiven(other)) {
+        throw new IllegalArgumentException(other + " can't be combined with --one-link");
+      }
+    }
+    LinkScenario scenario =
+        options.scenario(
+            common,
+            isGiven("--clients") ? clients : HOSTS_OF_A_SERVER * servers,
+            isGiven("--utilisation") ? utilisation : Double.POSITIVE_INFINITY);
+    List<LinkOutcome> outcomes = new ArrayList<>();
+    // The other policies only place logins, and here the hosts are logged in already.
+    (policies.isEmpty() ? Map.of("adaptive", new PolicySpec("adaptive", Map.of())) : compared())
+        .forEach(
+            (name, policy) ->
+                outcomes.add(new LinkSimulation(scenario, name, policy).run(common.time())));
+    TextTable table =
+        TextTable.headed(
+            "POLICY", "BEFORE", "AFTER", "MOVES", "HANDOVERS", "COPIED", "LAST-CHANGE", "SLOW");
+    outcomes.forEach(outcome -> table.row(outcome.row()));
+    output
+        .format()
+        .print(
+            spec.commandLine().getOut(),
+            Json.MAPPER.valueToTree(Map.of("policies", outcomes)),
+            () -> table);
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
   }
 
   private void compareModes(Scenario scenario, double share) {

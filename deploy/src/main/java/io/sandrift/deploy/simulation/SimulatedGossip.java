@@ -35,6 +35,7 @@ final class SimulatedGossip {
     private Pressure pressure = Pressure.NONE;
     private long heardAt;
     private boolean registered;
+    private boolean isDraining;
     private long diedAt = Long.MAX_VALUE;
   }
 
@@ -68,6 +69,10 @@ final class SimulatedGossip {
 
   void died(int server, long now) {
     servers.get(server).diedAt = now;
+  }
+
+  void setDraining(int server, boolean isDraining) {
+    servers.get(server).isDraining = isDraining;
   }
 
   void tell(int server, Sample sample, long now) {
@@ -106,7 +111,7 @@ final class SimulatedGossip {
     return new ServerLoad(
         id,
         silent ? Liveness.SUSPECT : Liveness.ALIVE,
-        false,
+        heard.isDraining,
         Set.of(),
         sample,
         heard.pressure,
