@@ -95,7 +95,7 @@ final class LinkSimulation {
     ServerId crowded = servers.get(number * scenario.crowdedServers() / scenario.hosts());
     // Placement gives all servers equally many copies.
     List<ServerId> holders = new ArrayList<>(servers);
-    Collections.rotate(holders, -number * 5);
+    Collections.rotate(holders, -number);
     if (scenario.locality() == Locality.LOCAL) {
       holders.remove(crowded);
       holders.add(0, crowded);

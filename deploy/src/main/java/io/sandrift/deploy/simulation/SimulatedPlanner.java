@@ -35,12 +35,12 @@ import java.util.stream.Stream;
 /**
  * Runs the real {@link DataPlanner} on servers with simulated links: makes their reports, and
  * carries out its probes, handovers and copies. Probes and copies share the links with the hosts.
- * Each server has one disk, which is never the bottleneck, and about a tenth full.
+ * Each server has one disk, which is never the bottleneck, and nearly empty.
  */
 final class SimulatedPlanner {
 
   private static final double DISK_ACCESSES_PER_SECOND = 1e6;
-  private static final int CAPACITY_OVER_DATA = 10;
+  private static final int CAPACITY_OVER_DATA = 50;
 
   private static final double COPY_BYTES_IN_FLIGHT = 1 << 20;
   private static final double PROBE_BYTES_IN_FLIGHT = 128 << 10;
