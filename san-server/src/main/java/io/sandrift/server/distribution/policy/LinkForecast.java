@@ -76,9 +76,9 @@ final class LinkForecast {
   private double provenSpeed;
 
   /**
-   * @param moving the sessions that the samples don't show at their new servers yet
+   * @param moved the new server of each session that has moved since the samples were taken
    */
-  LinkForecast(List<Sample> samples, Collection<Demand> moving) {
+  LinkForecast(Collection<Sample> samples, Map<String, ServerId> moved) {
     List<Demand> measured = new ArrayList<>();
     for (Sample sample : samples) {
       Link link = sample.link();
@@ -103,7 +103,7 @@ final class LinkForecast {
 
     withEqualWaits(measured)
         .forEach(each -> demands.merge(each.session.session(), each, LinkForecast::newer));
-    moving.forEach(each -> demands.put(each.session.session(), each));
+    moved.forEach((session, to) -> demands.computeIfPresent(session, (same, its) -> its.at(to)));
     demands.values().forEach(each -> add(each.settledCost(), 1));
   }
 

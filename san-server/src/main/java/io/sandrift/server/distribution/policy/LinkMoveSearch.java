@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,11 +28,17 @@ import java.util.stream.Stream;
  * A session doesn't take all its traffic along from such a server, which may still hold its data.
  * So a move is judged by the busiest link in the {@link LinkForecast}, and isn't made unless it
  * lowers that. Not thread-safe.
+ *
+ * <p>A move changes the rates of all sessions that shared a link with it, and the samples take some
+ * seconds to show that. So a whole batch of moves is planned from the samples before its first.
  */
 final class LinkMoveSearch {
 
-  /** A moved session counts with its old demand for this long, until it is measured again. */
-  private static final Duration ARRIVAL = Duration.ofSeconds(8);
+  /** The samples show the effect of a move after this time. */
+  private static final Duration MEASURING = Duration.ofSeconds(8);
+
+  /** A batch gets no further moves once its samples are this old. */
+  private static final Duration MAX_BATCH = Duration.ofSeconds(30);
 
   /** Links that differ by less than this share count as equally busy. */
   private static final double NOISE = 0.06;
@@ -85,10 +92,13 @@ final class LinkMoveSearch {
     }
   }
 
-  private record Moving(Demand demand, Instant until) {}
-
   private final AdaptiveRules settings;
-  private final Map<String, Moving> moving = new HashMap<>();
+
+  // The current batch.
+  private final Map<ServerId, Sample> samples = new LinkedHashMap<>();
+  private final Map<String, ServerId> moved = new HashMap<>();
+  private Instant sampledAt = Instant.EPOCH;
+  private Instant movedAt = Instant.EPOCH;
 
   LinkMoveSearch(AdaptiveRules settings) {
     this.settings = settings;
@@ -96,21 +106,24 @@ final class LinkMoveSearch {
 
   /** Counts a session at its old server again. */
   void failed(String session) {
-    moving.remove(session);
+    moved.remove(session);
   }
 
   /** Returns up to this many moves, and counts them as begun. */
   List<Found> search(List<LoadEstimate> servers, Rules rules, int maxMoves, Instant now) {
-    moving.values().removeIf(each -> now.isAfter(each.until));
+    if (now.isAfter(movedAt.plus(MEASURING))) {
+      samples.clear();
+      moved.clear();
+      sampledAt = now;
+    }
     List<LoadEstimate> sources =
         new ArrayList<>(servers.stream().filter(LoadEstimate::needsLinkRelieved).toList());
-    if (sources.isEmpty() || maxMoves <= 0) {
+    if (sources.isEmpty() || maxMoves <= 0 || now.isAfter(sampledAt.plus(MAX_BATCH))) {
       return List.of();
     }
-    LinkForecast forecast =
-        new LinkForecast(
-            servers.stream().map(LoadEstimate::sample).toList(),
-            moving.values().stream().map(Moving::demand).toList());
+    servers.forEach(server -> samples.putIfAbsent(server.load().server(), server.sample()));
+    LinkForecast forecast = new LinkForecast(samples.values(), moved);
+    sources.removeIf(server -> !forecast.has(server.load().server()));
     List<LoadEstimate> linked =
         servers.stream().filter(server -> forecast.has(server.load().server())).toList();
     Comparator<LoadEstimate> emptiestFirst =
@@ -128,7 +141,8 @@ final class LinkMoveSearch {
       Demand demand = best.get().demand;
       ServerId to = best.get().to.load().server();
       forecast.move(demand, to);
-      moving.put(demand.session().session(), new Moving(demand.at(to), now.plus(ARRIVAL)));
+      moved.put(demand.session().session(), to);
+      movedAt = now;
       moves.add(best.get());
     }
     return moves;
