@@ -89,13 +89,6 @@ class LocalityTest {
   }
 
   @Test
-  void nothingGathersBesideAServerOfAnEarlierVersion() {
-    cluster.server(B).knowsLocality = false;
-    volume(Locality.LOCAL, SMALL);
-    assertNothingMoves();
-  }
-
-  @Test
   void gatheringKeepsEachPartitionInTwoZones() {
     cluster.disks.forEach(disk -> disk.server.zone = "z" + cluster.disks.indexOf(disk) / 2 % 2);
     assertThat(gathered(SMALL).entries())

@@ -1,12 +1,14 @@
 package io.sandrift.deploy.simulation;
 
 import io.sandrift.deploy.simulation.ModelPartition.Copy;
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.DataPlanner;
 import io.sandrift.volume.balance.DiskOrServer;
+import io.sandrift.volume.balance.LocalityOutlook;
 import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.PlannerDecision;
 import io.sandrift.volume.balance.PlannerInput;
@@ -18,6 +20,7 @@ import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.LatePeer;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
 import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import java.time.Duration;
@@ -47,6 +50,7 @@ final class ModelCluster {
   private static final double NOISE = 0.2;
   private static final int HOST_DEPTH = 8;
   private static final double LATE_MILLIS = 50;
+  private static final double COMMAND_BYTES = 8192;
 
   final List<ModelDisk> disks = new ArrayList<>();
   final List<ModelVolume> volumes = new ArrayList<>();
@@ -59,6 +63,11 @@ final class ModelCluster {
 
   /** How many surveys were to list all copies of a lineage. */
   int lineagesListed;
+
+  /** What the planner is told of the servers' links, and of administrators' plans. */
+  final Map<ServerId, Link> links = new HashMap<>();
+
+  final Set<VolumeId> plannedByHand = new HashSet<>();
 
   private final BalanceMode mode;
   private final Random random;
@@ -133,6 +142,10 @@ final class ModelCluster {
     planner = new DataPlanner();
     masterSince = now;
     inFlight.clear();
+  }
+
+  LocalityOutlook outlook(ModelVolume volume) {
+    return Objects.requireNonNull(planner.outlooks().get(volume.id));
   }
 
   BalanceState state() {
@@ -274,7 +287,7 @@ final class ModelCluster {
   private void plan() {
     inFlight.removeIf(shift -> !partition(shift).isMoving());
     PlannerInput survey = survey();
-    lineagesListed += planner.wantedLineage() == null ? 0 : 1;
+    lineagesListed += planner.followingLineages().isEmpty() ? 0 : 1;
     for (ModelServer server : servers.values()) {
       probe(DiskOrServer.of(server.id), server.link);
       server.disks.forEach(disk -> probe(disk.part, disk.gauge));
@@ -361,7 +374,7 @@ final class ModelCluster {
                 server.link.speedOfALink(now),
                 volumeLoads(server.id, reports.isEmpty()),
                 reports.isEmpty() && partitions.stream().anyMatch(ModelPartition::lacksCopies),
-                server.knowsLocality ? planner.wantedLineage() : null));
+                null));
       }
     }
     return new PlannerInput(
@@ -369,7 +382,9 @@ final class ModelCluster {
         sites,
         topology.away(),
         partitions.stream().anyMatch(ModelPartition::isMoving),
-        List.copyOf(inFlight));
+        List.copyOf(inFlight),
+        links,
+        plannedByHand);
   }
 
   private List<LatePeer> latePeers(ModelServer server) {
@@ -393,6 +408,8 @@ final class ModelCluster {
                     volume.minIops,
                     volume.iops,
                     volume.iops < volume.asked ? HOST_DEPTH : 0.5,
+                    COMMAND_BYTES * volume.iops * volume.mix.reads,
+                    COMMAND_BYTES * volume.iops * (1 - volume.mix.reads),
                     volume.sessions.isEmpty()
                         ? null
                         : ServerReport.Mount.at(

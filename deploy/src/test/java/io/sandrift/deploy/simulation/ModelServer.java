@@ -17,7 +17,6 @@ final class ModelServer {
   boolean runs = true;
   String zone = "";
   int weight = 1;
-  boolean knowsLocality = true;
 
   ModelServer(ServerId id, double linkSpeed) {
     this.id = id;

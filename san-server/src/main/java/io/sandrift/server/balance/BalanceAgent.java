@@ -116,6 +116,7 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
   private final Worker thread = new Worker("balance-agent");
   private final Map<Disk, DiskGauge> gauges = new ConcurrentHashMap<>();
   private volatile boolean hasDamage;
+  private volatile PlannerOrders inForce = PlannerOrders.NONE;
 
   // Owned by the thread.
   private final VolumeGauge volumes;
@@ -187,13 +188,14 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
     Locality locality = lineage.spec().locality();
     BalanceMode mode = table.mode();
     if (locality == Locality.SHARED
-        || local.qos.sessionsOf(lineage.spec().name()) > 1
+        || local.qos.sessionsOf(lineage.spec().name()) != 1
         || !mode.allows(BalanceMode.ROLES)) {
       return Following.NOTHING;
     }
-    return locality != Locality.STRIPED && mode == BalanceMode.FULL
-        ? Following.COPIES
-        : Following.PRIMARIES;
+    // The orders don't name a lineage whose session has only just arrived.
+    Following ordered = inForce.following(lineage.spec().id());
+    boolean mayCopy = locality != Locality.STRIPED && mode == BalanceMode.FULL;
+    return ordered == Following.COPIES && !mayCopy ? Following.PRIMARIES : ordered;
   }
 
   /** A disk's activity, as last reported. On any thread. */
@@ -227,8 +229,10 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
     for (ReplicaMove move : orders.shifts()) {
       PartitionId partition = new PartitionId(move.copy().lineage(), move.copy().partition());
       if (move.goal() == ReplicaMove.Goal.LEAD) {
+        // While a copy moves, the order of the replicas says which one is dropped.
         copies
             .entry(partition)
+            .filter(entry -> entry.replicas().size() <= move.copy().replicas().size())
             .ifPresent(entry -> local.prefer(move.to().server(), partition, entry));
       } else if (arrives(move)
           && copies.entry(partition).isPresent()
@@ -282,6 +286,7 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
   }
 
   private void applyOrders(PlannerOrders orders) {
+    inForce = orders;
     Map<VolumeId, Map<Integer, Integer>> locations = new HashMap<>();
     orders.shifts().stream()
         .filter(this::arrives)

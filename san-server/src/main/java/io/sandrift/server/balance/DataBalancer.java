@@ -1,8 +1,12 @@
 package io.sandrift.server.balance;
 
+import io.sandrift.load.link.Following;
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -16,12 +20,15 @@ import io.sandrift.volume.api.balance.PlannerView;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
+import io.sandrift.volume.balance.CopyBatch;
 import io.sandrift.volume.balance.DataPlanner;
 import io.sandrift.volume.balance.DiskOrServer;
+import io.sandrift.volume.balance.LocalityOutlook;
 import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -34,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -60,6 +68,12 @@ public final class DataBalancer implements AutoCloseable {
   private static final Topic<Boolean, PlannerView> STATUS =
       Topic.json("balance.status", Boolean.class, PlannerView.class);
 
+  private static final Topic<UUID, LocalityOutlook> OUTLOOK =
+      Topic.json("balance.outlook", UUID.class, LocalityOutlook.class);
+
+  private static final LocalityOutlook NO_OUTLOOK =
+      new LocalityOutlook(null, null, Following.NOTHING);
+
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
 
@@ -72,13 +86,15 @@ public final class DataBalancer implements AutoCloseable {
    * @param holders the servers that hold copies, whether they run or not
    * @param isConnected whether ZooKeeper answers
    * @param laggingServers how many servers are short of processor time
+   * @param load has the servers' links
    */
   public record Cluster(
       Membership membership,
       ClusterView view,
       Supplier<Set<ServerId>> holders,
       BooleanSupplier isConnected,
-      LongSupplier laggingServers) {}
+      LongSupplier laggingServers,
+      Supplier<SystemLoad> load) {}
 
   private record ReceivedReport(ServerReport report, long atNanos) {}
 
@@ -86,6 +102,7 @@ public final class DataBalancer implements AutoCloseable {
   private final class Term {
     final DataPlanner planner = new DataPlanner();
     final RunningReplicaMoves shifts = new RunningReplicaMoves(plans, System::nanoTime);
+    final AdministratorsPlans byHand = new AdministratorsPlans(plans::history, clock);
     final Map<ServerId, ReceivedReport> lastReports = new TreeMap<>();
     final long beganNanos = System.nanoTime();
     PlannerOrders orders = PlannerOrders.NONE;
@@ -104,6 +121,7 @@ public final class DataBalancer implements AutoCloseable {
   private final Worker thread = new Worker("balance");
   private volatile LastRun lastRun = new LastRun("", List.of(), PlannerOrders.NONE);
   private volatile List<String> unmetMinimums = List.of();
+  private volatile Map<VolumeId, LocalityOutlook> outlooks = Map.of();
 
   // Owned by the thread.
   private @Nullable Term term;
@@ -127,6 +145,11 @@ public final class DataBalancer implements AutoCloseable {
   public void start() {
     calls.serve(
         STATUS, (from, nothing) -> CompletableFuture.completedFuture(ownStatus(self, lastRun)));
+    calls.serve(
+        OUTLOOK,
+        (from, lineage) ->
+            CompletableFuture.completedFuture(
+                outlooks.getOrDefault(new VolumeId(lineage), NO_OUTLOOK)));
     thread.whileNeeded(() -> pause, this::runOnce).wake();
   }
 
@@ -175,6 +198,14 @@ public final class DataBalancer implements AutoCloseable {
         own.decisions());
   }
 
+  /** Asks the master what is still to be copied to a lineage's session. Blocks. */
+  public LocalityOutlook outlook(VolumeId lineage) {
+    return calls
+        .ask(master().orElse(self), OUTLOOK, lineage.value(), RPC_TIMEOUT)
+        .exceptionally(failure -> NO_OUTLOOK)
+        .join();
+  }
+
   private PlannerView ownStatus(ServerId master, LastRun last) {
     BalanceState state = table.state();
     return new PlannerView(
@@ -205,6 +236,7 @@ public final class DataBalancer implements AutoCloseable {
     try {
       if (!master().equals(Optional.of(self))) {
         term = null;
+        outlooks = Map.of();
       } else if (!cluster.isConnected.getAsBoolean()) {
         lastRun = new LastRun("ZooKeeper doesn't answer", List.of(), PlannerOrders.NONE);
       } else {
@@ -246,7 +278,7 @@ public final class DataBalancer implements AutoCloseable {
       now.shifts.stop(); // they were planned for a cluster state that has changed since
     }
     if (table.replace(before, outcome.state())) {
-      now.shifts.begin(outcome.shifts());
+      now.shifts.begin(outcome.shifts(), CopyBatch.rateOf(outcome.shifts(), survey.links()));
       outcome.state().decisions().stream()
           .filter(decision -> decision.after() == null && !before.decisions().contains(decision))
           .forEach(
@@ -257,6 +289,7 @@ public final class DataBalancer implements AutoCloseable {
                       decision.action(),
                       decision.reason()));
     }
+    outlooks = now.planner.outlooks();
     String obstacle = obstacle(survey, now.shifts);
     now.orders =
         new PlannerOrders(
@@ -265,13 +298,18 @@ public final class DataBalancer implements AutoCloseable {
             outcome.limits(),
             outcome.wantsCopies(),
             mode == BalanceMode.FULL,
-            now.planner.wantedLineage(),
-            now.planner.followingLineages());
+            null,
+            now.planner.followingLineages(),
+            null);
     boolean isIdle =
         !now.shifts.isAnythingMoving()
             && outcome.state().slow().isEmpty()
             && survey.reports().stream().allMatch(report -> report.volumes().isEmpty());
-    pause = isIdle ? IDLE_INTERVAL : DataPlanner.INTERVAL.dividedBy(now.shifts.isPlanDue() ? 3 : 1);
+    boolean hasBatchEnded =
+        survey.isMoving() && !now.shifts.isAnythingMoving() && !now.shifts.isCoolingDown();
+    boolean isUrgent =
+        now.shifts.isPlanDue() || (hasBatchEnded && !now.planner.followingLineages().isEmpty());
+    pause = isIdle ? IDLE_INTERVAL : DataPlanner.INTERVAL.dividedBy(isUrgent ? 3 : 1);
     lastRun = new LastRun(obstacle, survey.disks(), now.orders);
   }
 
@@ -308,7 +346,7 @@ public final class DataBalancer implements AutoCloseable {
                     new PlannerInput.Site(
                         member.zone(), member.weight(), cluster.view.isDraining(member.id()))));
     boolean wasMoving = now.shifts.isAnythingMoving();
-    Map<ServerId, PlannerOrders.Answer> answers = ask(sites.keySet(), now.orders);
+    Map<ServerId, PlannerOrders.Answer> answers = ask(sites.keySet(), now);
     if (now.shifts.goesTo(cluster.view::isDraining)) {
       now.shifts.stop();
     }
@@ -331,15 +369,42 @@ public final class DataBalancer implements AutoCloseable {
     absent.removeIf(
         server -> now.lastReports.containsKey(server) || MissingDisk.isPlaceholder(server));
     absent.addAll(cluster.view.inMaintenance());
+    Map<ServerId, Link> links = links();
     return new PlannerInput(
         now.lastReports.values().stream().map(ReceivedReport::report).toList(),
         sites,
         absent,
         wasMoving || now.shifts.isCoolingDown() || now.shifts.isAnythingMoving(),
-        now.shifts.inProgress());
+        now.shifts.inProgress(),
+        links,
+        links.values().stream().anyMatch(Link::isBusy) ? now.byHand.lineages() : Set.of());
   }
 
-  private Map<ServerId, PlannerOrders.Answer> ask(Set<ServerId> servers, PlannerOrders all) {
+  private Map<ServerId, Link> links() {
+    Map<ServerId, Link> links = new HashMap<>();
+    for (ServerLoad server : cluster.load.get().alive()) {
+      Link link = server.link();
+      if (link != null) {
+        links.put(server.server(), link);
+      }
+    }
+    return links;
+  }
+
+  private List<PlannerOrders.Restrained> restrainedAt(@Nullable ReceivedReport last) {
+    return Stream.ofNullable(last)
+        .flatMap(its -> its.report.volumes().stream())
+        .map(ServerReport.VolumeLoad::lineage)
+        .distinct()
+        .map(
+            id ->
+                new PlannerOrders.Restrained(id, outlooks.getOrDefault(id, NO_OUTLOOK).following()))
+        .filter(each -> each.following() != Following.COPIES)
+        .toList();
+  }
+
+  private Map<ServerId, PlannerOrders.Answer> ask(Set<ServerId> servers, Term now) {
+    PlannerOrders all = now.orders;
     Map<ServerId, Set<DiskOrServer>> tests =
         all.tests().stream()
             .collect(Collectors.groupingBy(DiskOrServer::server, Collectors.toSet()));
@@ -360,7 +425,8 @@ public final class DataBalancer implements AutoCloseable {
               all.wantsCopies(),
               all.evensSpace(),
               all.wantedLineage(),
-              all.followingLineages());
+              all.followingLineages(),
+              restrainedAt(now.lastReports.get(server)));
       asked.add(
           calls
               .askAll(List.of(server), PlannerOrders.TOPIC, its, RPC_TIMEOUT)

@@ -1,5 +1,6 @@
 package io.sandrift.server.balance;
 
+import io.sandrift.load.link.Following;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.NeighbourLimit;
@@ -19,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shifts the replica moves in progress that concern this server
  * @param evensSpace whether the planner moves data off filling disks; only servers of 0.3.0 read it
- * @param wantedLineage a lineage (a volume with its snapshots and clones) of which the report is to
- *     list all replicas
- * @param followingLineages further such lineages; null from release 0.5
+ * @param followingLineages the lineages (volumes with their snapshots and clones) of which the
+ *     report is to list all replicas; null from release 0.5
+ * @param wantedLineage a further such lineage, from a master of release 0.8
+ * @param restrained the lineages in use at this server of which less than all copies would follow a
+ *     session; null from release 0.8, whose master lets nothing follow within minutes
  */
 record PlannerOrders(
     Set<DiskOrServer> tests,
@@ -30,14 +33,36 @@ record PlannerOrders(
     boolean wantsCopies,
     boolean evensSpace,
     @Nullable VolumeId wantedLineage,
-    @Nullable List<VolumeId> followingLineages) {
+    @Nullable List<VolumeId> followingLineages,
+    @Nullable List<Restrained> restrained) {
+
+  /** What would follow a lineage's session to another server. */
+  record Restrained(VolumeId lineage, Following following) {}
 
   static final PlannerOrders NONE =
-      new PlannerOrders(Set.of(), List.of(), List.of(), false, false, null, null);
+      new PlannerOrders(Set.of(), List.of(), List.of(), false, false, null, null, null);
 
   PlannerOrders withoutTests() {
     return new PlannerOrders(
-        Set.of(), shifts, limits, wantsCopies, evensSpace, wantedLineage, followingLineages);
+        Set.of(),
+        shifts,
+        limits,
+        wantsCopies,
+        evensSpace,
+        wantedLineage,
+        followingLineages,
+        restrained);
+  }
+
+  /** The most that would follow a lineage's session, as far as the master is concerned. */
+  Following following(VolumeId lineage) {
+    return restrained == null
+        ? Following.NOTHING
+        : restrained.stream()
+            .filter(each -> each.lineage.equals(lineage))
+            .map(Restrained::following)
+            .findAny()
+            .orElse(Following.COPIES);
   }
 
   /** The lineages of which the report is to list all copies. */

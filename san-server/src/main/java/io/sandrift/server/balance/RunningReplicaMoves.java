@@ -31,6 +31,7 @@ final class RunningReplicaMoves {
   private final PlannerMoves plans;
   private final LongSupplier nanoTime;
   private List<ReplicaMove> shifts = List.of();
+  private long rate;
   private long deadline;
   private boolean isPlanDue;
   private boolean isPlanMoving;
@@ -73,13 +74,18 @@ final class RunningReplicaMoves {
     return cooldownUntil - nanoTime.getAsLong() > 0;
   }
 
-  /** Primary roles may be handed over beside the moves that are in progress. */
-  void begin(List<ReplicaMove> planned) {
+  /**
+   * Primary roles may be handed over beside the moves that are in progress.
+   *
+   * @param bytesPerSecond see {@link PlannerMoves#runForPlanner(Plan, long)}
+   */
+  void begin(List<ReplicaMove> planned, long bytesPerSecond) {
     if (planned.stream().allMatch(move -> move.goal() == ReplicaMove.Goal.LEAD)
         && isAnythingMoving()) {
       shifts = Stream.concat(shifts.stream(), planned.stream()).toList();
     } else if (!planned.isEmpty()) {
       shifts = planned;
+      rate = bytesPerSecond;
       deadline = nanoTime.getAsLong() + STALL_NANOS;
       isPlanDue = true;
     }
@@ -144,7 +150,8 @@ final class RunningReplicaMoves {
     return moves.isEmpty()
         ? OptionalLong.empty()
         : plans.runForPlanner(
-            new Plan("balance", moves, moves.stream().mapToLong(Move::bytes).sum(), List.of()));
+            new Plan("balance", moves, moves.stream().mapToLong(Move::bytes).sum(), List.of()),
+            rate);
   }
 
   /** Whether a copy is on its way to such a server, also by the plan of an earlier master. */

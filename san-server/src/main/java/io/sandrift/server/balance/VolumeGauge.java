@@ -61,11 +61,13 @@ final class VolumeGauge {
     double waiting =
         rate.commands() > 0 ? rate.busySeconds() : Math.min(before.inFlight(), now.inFlight());
     return new VolumeLoad(
-        now.name(),
-        lineage,
-        now.limits().minIops(),
-        Math.max(0, rate.commands()),
-        Math.max(0, waiting));
+            now.name(),
+            lineage,
+            now.limits().minIops(),
+            Math.max(0, rate.commands()),
+            Math.max(0, waiting))
+        .withBytes(
+            Math.max(0, rate.bytes() - rate.writtenBytes()), Math.max(0, rate.writtenBytes()));
   }
 
   /**

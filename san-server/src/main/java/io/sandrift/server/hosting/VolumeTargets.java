@@ -39,7 +39,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.placement.HomeServer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -432,12 +431,11 @@ public final class VolumeTargets implements LunPresenter {
     if (volume == null) {
       return Optional.empty();
     }
-    Duration age = Duration.between(volume.created(), Instant.now());
     return lineages
         .hosted(volume.lineage())
         .map(HostedLineage::spec)
         .or(() -> lineages.known().find(volume.lineage()).map(KnownLineage::spec))
-        .filter(spec -> HomeServer.attractsSessions(spec.locality(), spec.partitions(), age))
+        .filter(spec -> HomeServer.attractsSessions(spec.locality(), spec.partitions()))
         .flatMap(spec -> lineages.mapOf(spec.id()))
         .flatMap(map -> HomeServer.of(map.entries()));
   }

@@ -151,7 +151,7 @@ class BalanceAgentTest {
   @Test
   void copiesAreListedOnlyOnRequest() {
     PlannerOrders wanting =
-        new PlannerOrders(Set.of(), List.of(), List.of(), true, true, null, null);
+        new PlannerOrders(Set.of(), List.of(), List.of(), true, true, null, null, null);
 
     assertThat(ask(PlannerOrders.NONE).report().disks().get(0).copies()).isEmpty();
     assertThat(ask(wanting).report().disks().get(0).copies()).hasSize(2);
@@ -195,7 +195,7 @@ class BalanceAgentTest {
   @Test
   void aLimitHoldsOnlyWhileOrdersRepeatIt() {
     NeighbourLimit limit = new NeighbourLimit("noisy", 100, "db");
-    ask(new PlannerOrders(Set.of(), List.of(), List.of(limit), false, true, null, null));
+    ask(new PlannerOrders(Set.of(), List.of(), List.of(limit), false, true, null, null, null));
     assertThat(qos.loweredFor("noisy")).contains(limit);
 
     ask(PlannerOrders.NONE);
@@ -242,7 +242,8 @@ class BalanceAgentTest {
   }
 
   private PlannerOrders.Answer order(ReplicaMove shift) {
-    return ask(new PlannerOrders(Set.of(), List.of(shift), List.of(), false, true, null, null));
+    return ask(
+        new PlannerOrders(Set.of(), List.of(shift), List.of(), false, true, null, null, null));
   }
 
   private PlannerOrders.Answer ask(PlannerOrders orders) {

@@ -7,6 +7,7 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.MemoryPeers;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -95,7 +96,8 @@ class DataBalancerTest {
             new View(membership.members()),
             () -> Set.of(A),
             () -> true,
-            () -> laggingServers);
+            () -> laggingServers,
+            () -> SystemLoad.EMPTY);
     return new DataBalancer(A, cluster, table, new NoPlans(), calls, InstantSource.system());
   }
 
@@ -142,7 +144,12 @@ class DataBalancerTest {
   /** Moves within a server need no plan. */
   private static final class NoPlans implements PlannerMoves {
     @Override
-    public OptionalLong runForPlanner(Plan plan) {
+    public List<PlanRecord> history() {
+      return List.of();
+    }
+
+    @Override
+    public OptionalLong runForPlanner(Plan plan, long bytesPerSecond) {
       return OptionalLong.empty();
     }
 

@@ -35,7 +35,12 @@ class RunningReplicaMovesTest {
   private final PlannerMoves plans =
       new PlannerMoves() {
         @Override
-        public OptionalLong runForPlanner(Plan plan) {
+        public List<PlanRecord> history() {
+          return List.of();
+        }
+
+        @Override
+        public OptionalLong runForPlanner(Plan plan, long bytesPerSecond) {
           return unfinished().isEmpty()
               ? OptionalLong.of(add(plan, "the planner"))
               : OptionalLong.empty();
@@ -70,7 +75,7 @@ class RunningReplicaMovesTest {
 
   @Test
   void thePlanWaitsForAServerThatIsNotReadyButNotForGood() {
-    shifts.begin(List.of(BETWEEN));
+    shifts.begin(List.of(BETWEEN), 0);
     answer(19, false, false, BETWEEN);
     assertThat(records).isEmpty();
 
@@ -168,7 +173,7 @@ class RunningReplicaMovesTest {
         OneServer.shift(DB, 2, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.LEAD);
     begin(BETWEEN);
 
-    shifts.begin(List.of(lead));
+    shifts.begin(List.of(lead), 0);
     assertThat(shifts.all()).containsExactly(BETWEEN, lead);
 
     answer(2, true, false, BETWEEN);
@@ -176,7 +181,7 @@ class RunningReplicaMovesTest {
   }
 
   private void begin(ReplicaMove... planned) {
-    shifts.begin(List.of(planned));
+    shifts.begin(List.of(planned), 0);
     answer(1, true, false, planned);
   }
 

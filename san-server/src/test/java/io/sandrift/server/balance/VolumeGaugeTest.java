@@ -64,7 +64,7 @@ class VolumeGaugeTest {
     return new Qos.Usage(
         name,
         new Limits(0, 0, Limits.NONE.burst(), minIops),
-        new Traffic(commands, 0, commands / 100.0, 0, 0),
+        new Traffic(commands, 0, 0, commands / 100.0, 0, 0),
         inFlight);
   }
 }

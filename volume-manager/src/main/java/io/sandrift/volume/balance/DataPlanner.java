@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Decides how to rebalance data when disks or servers are slow, hot or full: which to avoid, which
@@ -53,6 +53,8 @@ public final class DataPlanner {
   /** When each decision's gain is to be measured. */
   private final Map<PlannerDecision, Double> gainAt = new HashMap<>();
 
+  private Map<VolumeId, LocalityOutlook> outlooks = Map.of();
+
   /**
    * @param at the wall-clock time, used only for the timestamps that users see
    * @param uptime of this planner, by a monotonic clock
@@ -60,6 +62,7 @@ public final class DataPlanner {
   public Outcome plan(
       BalanceMode mode, BalanceState state, PlannerInput survey, Instant at, Duration uptime) {
     if (mode == BalanceMode.OFF) {
+      outlooks = Map.of();
       return new Outcome(
           state.next(List.of(), state.decisions()), Set.of(), List.of(), List.of(), false);
     }
@@ -70,6 +73,7 @@ public final class DataPlanner {
     List<ReplicaMove> shifts =
         new ArrayList<>(moves.next(slowOnes, slowParts.pressing(), zones.note(run), run));
     shifts.addAll(zones.next(slowOnes, shifts, run));
+    outlooks = moves.outlooks(run);
     List<NeighbourLimit> limits = minimums.next(run);
     return new Outcome(
         state.next(slow, log(state.decisions(), run)),
@@ -79,14 +83,14 @@ public final class DataPlanner {
         moves.wantsCopies() || minimums.wantsCopies() || !zones.wanted().isEmpty());
   }
 
-  /** The lineage whose replicas the next reports are to list in full, as of the last run. */
-  public @Nullable VolumeId wantedLineage() {
-    return moves.wantedLineage();
+  /** The lineages whose replicas the next reports are to list in full, as of the last run. */
+  public List<VolumeId> followingLineages() {
+    return Stream.concat(moves.wanted().stream(), zones.wanted().stream()).distinct().toList();
   }
 
-  /** Further such lineages, whose primaries are to follow their sessions into a zone. */
-  public List<VolumeId> followingLineages() {
-    return zones.wanted();
+  /** What follows the session of each lineage in use, as of the last run. */
+  public Map<VolumeId, LocalityOutlook> outlooks() {
+    return outlooks;
   }
 
   /** The volumes whose minimum cannot be met, as of the last run. */

@@ -4,9 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.PlannedLayout.Disk;
 import io.sandrift.volume.balance.PlannerDecision.ActionKind;
 import io.sandrift.volume.balance.ReplicaMove.Goal;
-import io.sandrift.volume.balance.SessionLocality.Stay;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
@@ -18,7 +16,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the planner moves replicas; {@link MoveSearch} decides which. Moves are made in
@@ -64,16 +61,19 @@ final class MoveScheduler {
   private double searchAt;
   private boolean wasUneven;
   private boolean wantsCopies;
-  private @Nullable VolumeId wantedLineage;
 
   /** Whether the next reports are to list replicas. */
   boolean wantsCopies() {
-    return wantsCopies || wantedLineage != null;
+    return wantsCopies || !stays.wanted().isEmpty();
   }
 
-  /** The lineage whose replicas the next reports are to list in full. */
-  @Nullable VolumeId wantedLineage() {
-    return wantedLineage;
+  /** The lineages whose replicas the next reports are to list in full. */
+  List<VolumeId> wanted() {
+    return stays.wanted();
+  }
+
+  Map<VolumeId, LocalityOutlook> outlooks(PlannerRun run) {
+    return stays.outlooks(run);
   }
 
   /**
@@ -126,48 +126,33 @@ final class MoveScheduler {
     wantsCopies =
         layout.disks.size() > 1
             && (isBusy || !pressing.isEmpty() || !shedding.isEmpty() || run.now >= searchAt);
-    boolean isAtRest =
-        layout.shifts.isEmpty()
-            && pressing.isEmpty()
-            && shedding.isEmpty()
-            && run.now >= measuredAt
-            && growth.isKnown(run.now);
-    Stay due =
-        isAtRest && run.allows(ActionKind.MOVE) && run.survey.sites().size() > 1
-            ? stays.due(run.now).orElse(null)
-            : null;
-    boolean isAsked = due != null && due.lineage.equals(wantedLineage);
-    wantedLineage = due == null || isAsked ? null : due.lineage;
-    return due != null && isAsked ? followSessions(due, layout, run) : logAndFilter(layout, run);
+    List<ReplicaMove> planned = logAndFilter(layout, run);
+    if (planned.isEmpty() && !stays.wanted().isEmpty()) {
+      boolean isAtRest =
+          !run.survey.isMoving()
+              && run.survey.isFullyReplicated()
+              && pressing.isEmpty()
+              && shedding.isEmpty()
+              && (!isBusy || run.now >= measuredAt);
+      planned = followSessions(new PlannedLayout(run.survey, slow, zones), isAtRest, run);
+    }
+    stays.chooseWanted(run);
+    return planned;
   }
 
   /**
    * Locality is the last goal. Its moves aren't recorded as recent moves, so any other goal may
    * undo them.
    */
-  private List<ReplicaMove> followSessions(Stay stay, PlannedLayout layout, PlannerRun run) {
-    LocalitySearch search =
-        new LocalitySearch(stay.lineage, layout, searchIn(layout), recentMoves, growth);
-    if (run.survey.reports().stream().allMatch(report -> stay.lineage.equals(report.listed()))
-        && search.isSettled()) {
-      if (stay.server == null) {
-        search.stripe();
-      } else if (stay.locality == Locality.LOCAL || !search.isWeighted()) {
-        search.gatherAt(stay.server);
-      }
-    }
-    stay.searched(!layout.shifts.isEmpty(), run.now);
-    for (Goal goal : List.of(Goal.LOCALITY, Goal.LEAD)) {
-      List<ReplicaMove> shifts =
-          layout.shifts.stream().filter(shift -> shift.goal() == goal).toList();
-      if (!shifts.isEmpty()) {
-        run.decide(
-            actionKindOf(goal),
-            action(goal, shifts),
-            stay.reason(),
-            shifts.get(0).copy().volume().value());
-        measuredAt = run.now + SECONDS_TO_MEASURE;
-      }
+  private List<ReplicaMove> followSessions(PlannedLayout layout, boolean mayCopy, PlannerRun run) {
+    MoveSearch search = searchIn(layout);
+    stays.plan(
+        layout,
+        lineage -> new LocalitySearch(lineage, layout, search, recentMoves, growth),
+        mayCopy,
+        run);
+    if (!layout.shifts.isEmpty()) {
+      measuredAt = run.now + SECONDS_TO_MEASURE;
     }
     return layout.shifts;
   }

@@ -45,9 +45,6 @@ final class MoveSearch {
    */
   private static final double MAX_DESTINATION_FILL = FULL - EVEN;
 
-  /** A home server's disks may be this much fuller than the emptiest of their class. */
-  private static final double HOME_SERVER_GAP = 0.3;
-
   /**
    * Space is kept for a thin volume to grow to this many times its data, if its size allows that.
    */
@@ -74,7 +71,6 @@ final class MoveSearch {
   private final DiskFillForecast growth;
   private final SessionLocality stays;
   private final int maxMoves;
-  private final Map<String, Double> emptiestAtFirst;
 
   MoveSearch(
       PlannedLayout layout,
@@ -87,7 +83,6 @@ final class MoveSearch {
     this.growth = growth;
     this.stays = stays;
     this.maxMoves = maxMoves;
-    this.emptiestAtFirst = emptiest();
   }
 
   /** Takes the copies that hosts use off these slow disks, the most written first. */
@@ -118,17 +113,11 @@ final class MoveSearch {
     return each <= 0 || to.fill(more + each * (1 + to.arrivals + siblings(copy, to))) <= FULL;
   }
 
-  /** Up to this fill, a disk keeps the copies that its own server's sessions read. */
-  double fullestHomeServer(Disk disk) {
-    return Math.min(
-        MAX_DESTINATION_FILL,
-        emptiestAtFirst.getOrDefault(disk.report.diskClass(), 1.0) + HOME_SERVER_GAP);
-  }
-
+  /** A home server keeps its volumes' copies until it is somewhat fuller than a new one may be. */
   private boolean staysWithItsSession(Copy copy, Disk from, Disk to) {
     return !from.server().equals(to.server())
         && stays.isAt(copy.load().lineage(), from.server())
-        && growth.expectedFill(from, 0) <= fullestHomeServer(from);
+        && growth.expectedFill(from, 0) <= MAX_DESTINATION_FILL;
   }
 
   static long siblings(Copy copy, Disk disk) {

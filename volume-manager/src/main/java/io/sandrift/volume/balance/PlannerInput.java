@@ -1,8 +1,10 @@
 package io.sandrift.volume.balance;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
+import io.sandrift.volume.catalog.VolumeId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,21 +20,25 @@ import java.util.stream.Collectors;
  * @param absent the servers that hold copies and don't report, or are in maintenance
  * @param isMoving whether a plan or the planner's last moves are still in progress
  * @param movesInProgress the replica moves that are being carried out
+ * @param links of the servers that report theirs
+ * @param plannedByHand the lineages that an administrator's plan has moved within the last day
  */
 public record PlannerInput(
     List<ServerReport> reports,
     Map<ServerId, Site> sites,
     Set<ServerId> absent,
     boolean isMoving,
-    List<ReplicaMove> movesInProgress) {
+    List<ReplicaMove> movesInProgress,
+    Map<ServerId, Link> links,
+    Set<VolumeId> plannedByHand) {
 
-  /** Creates an input in which this master has no moves in progress. */
+  /** Creates an input in which this master has no moves in progress, and knows no links. */
   public PlannerInput(
       List<ServerReport> reports,
       Map<ServerId, Site> sites,
       Set<ServerId> absent,
       boolean isMoving) {
-    this(reports, sites, absent, isMoving, List.of());
+    this(reports, sites, absent, isMoving, List.of(), Map.of(), Set.of());
   }
 
   /**
@@ -42,6 +48,14 @@ public record PlannerInput(
 
   public List<DiskLoad> disks() {
     return reports.stream().flatMap(report -> report.disks().stream()).toList();
+  }
+
+  public boolean hasFullLink() {
+    return links.values().stream().anyMatch(Link::isFull);
+  }
+
+  boolean hasBusyLink() {
+    return links.values().stream().anyMatch(Link::isBusy);
   }
 
   /** The servers whose disks may only seem busy; see {@link ServerReport#isDisturbed}. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param link the last probe of its link to the other servers, in bytes; 0 if the server stalled
  * @param volumes those in use here: first those with a minimum, then the busiest
  * @param lacksCopies whether a partition that it leads lacks a copy that isn't on a slow part
- * @param listed the lineage of which the disks list all copies
+ * @param listed the lineage that a master of release 0.8 wants, of which the disks list all copies
  * @param isDisturbed whether it is short of processor time or has just paused, which delays its
  *     answers and its disks; false from release 0.6
  */
@@ -168,6 +168,7 @@ public record ServerReport(
    * @param name of a volume or a published snapshot
    * @param waiting the mean number of its commands in flight, without those that a limit holds.
    *     With no IOPS, those that have waited for the whole interval
+   * @param readBytes 0 from release 0.8, like {@code writtenBytes}
    * @param mount null for a snapshot
    */
   public record VolumeLoad(
@@ -176,32 +177,44 @@ public record ServerReport(
       int minIops,
       double iops,
       double waiting,
+      double readBytes,
+      double writtenBytes,
       @Nullable Mount mount) {
 
     public VolumeLoad(String name, VolumeId lineage, int minIops, double iops, double waiting) {
-      this(name, lineage, minIops, iops, waiting, null);
+      this(name, lineage, minIops, iops, waiting, 0, 0, null);
     }
 
     public VolumeLoad with(@Nullable Mount known) {
-      return new VolumeLoad(name, lineage, minIops, iops, waiting, known);
+      return new VolumeLoad(name, lineage, minIops, iops, waiting, readBytes, writtenBytes, known);
+    }
+
+    public VolumeLoad withBytes(double read, double written) {
+      return new VolumeLoad(name, lineage, minIops, iops, waiting, read, written, mount);
     }
 
     VolumeLoad plus(VolumeLoad other) {
-      return new VolumeLoad(name, lineage, minIops, iops + other.iops, waiting + other.waiting);
+      return new VolumeLoad(name, lineage, minIops, iops + other.iops, waiting + other.waiting)
+          .withBytes(readBytes + other.readBytes, writtenBytes + other.writtenBytes);
     }
   }
 
   /**
    * A volume's sessions at the reporting server, and how far its data are from them.
    *
-   * @param ledElsewhere how many partitions prefer another server as their primary
+   * @param sessions those of hosts; an import or an export attracts no data
+   * @param partitions how many the volume has; 0 from release 0.8
+   * @param ledElsewhere how many of them prefer another server as their primary
+   * @param missing how many of those have no copy at the reporting server
    * @param zone null unless several zones are named, and no host is known to stand in another
    */
   public record Mount(
       int sessions,
       Locality locality,
       @Nullable ServerId homeServer,
+      int partitions,
       int ledElsewhere,
+      int missing,
       @Nullable InZone zone) {
 
     public static Mount at(
@@ -210,14 +223,15 @@ public record ServerReport(
         Locality locality,
         List<PartitionState> partitions,
         @Nullable InZone zone) {
-      Map<ServerId, Integer> leads =
-          locality == Locality.STRIPED ? Map.of() : HomeServer.primaryCounts(partitions);
+      Map<ServerId, Integer> leads = HomeServer.primaryCounts(partitions);
       int all = partitions.size();
       return new Mount(
           sessions,
           locality,
-          HomeServer.of(leads, all).orElse(null),
+          locality == Locality.STRIPED ? null : HomeServer.of(leads, all).orElse(null),
+          all,
           all - leads.getOrDefault(server, 0),
+          (int) partitions.stream().filter(entry -> !entry.replicas().contains(server)).count(),
           zone);
     }
   }

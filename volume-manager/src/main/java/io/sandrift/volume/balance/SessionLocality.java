@@ -1,194 +1,192 @@
 package io.sandrift.volume.balance;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.LocalityOutlook.Obstacle;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
+import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.balance.ServerReport.Mount;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.placement.HomeServer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
- * Decides when the primaries of a volume's partitions should be gathered on the server that has its
- * iSCSI session, and when they should be spread over several servers again. For this it tracks how
- * long each volume's sessions stay on one server. Sessions move within seconds, and data at most
- * once a day, so neither chases the other. Times are in seconds. Used by one thread.
+ * Lets the data of all volumes follow their sessions, by the cheapest step first. It chooses the
+ * lineages that the servers are to list, and plans their moves in the next run. {@link
+ * FollowedVolume} says when a step is due, and {@link LocalitySearch} finds its moves. Used by one
+ * thread.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */
 final class SessionLocality {
 
-  private static final double LONG_STAY = (double) HomeServer.LONG_STAY.toSeconds();
+  /** A report lists all copies of the wanted lineages, and must fit into one message. */
+  private static final int MAX_LISTED_PARTITIONS = 2048;
 
-  /** Longer than a clone for a backup or a test usually lives. */
-  private static final double BEFORE_STRIPING = 20 * 60;
+  private static final double NEXT_RUN_SECONDS = (double) DataPlanner.INTERVAL.toSeconds();
 
-  private static final double DAY = 24 * 3600;
-
-  /** A volume that does less isn't worth copying, unless its user has asked for it. */
-  private static final double MIN_IOPS = 20;
-
-  /** What is known of one lineage since its locality was last set. */
-  static final class Stay {
-    final VolumeId lineage;
-    final Locality locality;
-
-    /** The server of its only session; null if it is to be striped. */
-    @Nullable ServerId server;
-
-    private double seconds;
-    private double seenAt;
-    private boolean hasLasted;
-    private boolean isMisplaced;
-    private boolean isAtHome;
-    private int ledElsewhere;
-
-    /** Whether it has had a home, which {@link ZoneAffinity} may have dissolved since. */
-    private boolean hadHome;
-
-    /** Whether data have moved for this stay. */
-    private boolean hasBegun;
-
-    private double movedAt = Double.NEGATIVE_INFINITY;
-    private @Nullable ServerId movedTo;
-    private double pausedUntil;
-    private double retry = PlannerRun.SETTLE_SECONDS;
-
-    private Stay(VolumeId lineage, Locality locality, double now) {
-      this.lineage = lineage;
-      this.locality = locality;
-      this.seenAt = now;
-    }
-
-    private void note(@Nullable ServerId at, Mount mount, double iops, PlannerRun run) {
-      if (!Objects.equals(at, server)) {
-        server = at;
-        seconds = 0;
-        hasLasted = false;
-        hasBegun = false;
-        ledElsewhere = mount.ledElsewhere();
-      }
-      if (!run.survey.isMoving()) {
-        if (at != null && mount.ledElsewhere() > ledElsewhere) {
-          // Heat, space, a repair or an administrator has taken primaries away, and goes first.
-          pausedUntil = run.now + DAY;
-        }
-        ledElsewhere = mount.ledElsewhere();
-      }
-      hadHome |= mount.zone() != null && mount.homeServer() != null;
-      double requiredStaySeconds = requiredStaySeconds(mount.homeServer());
-      if (iops >= MIN_IOPS || requiredStaySeconds < LONG_STAY) {
-        seconds += Math.min(PlannerRun.SETTLE_SECONDS, run.now - seenAt);
-      }
-      seenAt = run.now;
-      hasLasted = seconds >= requiredStaySeconds;
-      isAtHome = at != null && at.equals(mount.homeServer());
-      isMisplaced = at == null ? mount.homeServer() != null || hasBegun : mount.ledElsewhere() > 0;
-    }
-
-    private double requiredStaySeconds(@Nullable ServerId home) {
-      if (locality == Locality.SHARED) {
-        return BEFORE_STRIPING;
-      }
-      boolean isFirstHome = server != null && (home == null ? !hadHome : home.equals(server));
-      return locality == Locality.LOCAL && isFirstHome ? PlannerRun.SETTLE_SECONDS : LONG_STAY;
-    }
-
-    /** A search that finds no moves is repeated ever more rarely. */
-    void searched(boolean hasFound, double now) {
-      hasBegun = hasFound;
-      if (hasFound) {
-        movedAt = now;
-        movedTo = server;
-        retry = PlannerRun.SETTLE_SECONDS;
-      } else {
-        pausedUntil = now + retry;
-        retry = Math.min(DAY, 2 * retry);
-      }
-    }
-
-    private boolean isDue(double now) {
-      return hasLasted
-          && isMisplaced
-          && seenAt >= now
-          && pausedUntil <= now
-          && (Objects.equals(server, movedTo) || now >= movedAt + DAY);
-    }
-
-    String reason() {
-      if (server != null) {
-        return "its only session is at " + server + ", which then forwards no reads";
-      }
-      return locality == Locality.SHARED
-          ? "it has linked clones or is multipath, so it is striped"
-          : "several sessions share it, so it is striped";
-    }
-  }
-
-  private record Use(ServerId server, Mount mount, int sessions, double iops) {
+  private record Use(ServerId server, Mount mount, int sessions, VolumeLoad load) {
     Use plus(Use other) {
-      return new Use(server, mount, sessions + other.sessions, iops + other.iops);
+      return new Use(server, mount, sessions + other.sessions, load.plus(other.load));
     }
   }
 
-  private final Map<VolumeId, Stay> stays = new HashMap<>();
+  private final Map<VolumeId, FollowedVolume> volumes = new HashMap<>();
+  private List<FollowedVolume> inUse = List.of();
+  private List<FollowedVolume> wanted = List.of();
 
   void note(PlannerRun run) {
-    Map<VolumeId, Use> uses = new HashMap<>();
+    Map<VolumeId, Use> uses = new LinkedHashMap<>();
     for (ServerReport report : run.survey.reports()) {
       for (VolumeLoad volume : report.volumes()) {
         Mount mount = volume.mount();
         if (mount != null && mount.sessions() > 0) {
           uses.merge(
               volume.lineage(),
-              new Use(report.server(), mount, mount.sessions(), volume.iops()),
+              new Use(report.server(), mount, mount.sessions(), volume),
               Use::plus);
         }
       }
     }
-    uses.forEach((lineage, use) -> note(lineage, use, run));
-    stays.values().removeIf(stay -> run.now - stay.seenAt > DAY);
+    // A server of release 0.8 reports too little, so its sessions attract no data.
+    uses.values().removeIf(use -> use.mount.partitions() == 0);
+    inUse = uses.values().stream().map(use -> note(use, run)).toList();
+    volumes.values().removeIf(volume -> run.now - volume.stay.seenAt() > SessionStay.DAY);
   }
 
-  private void note(VolumeId lineage, Use use, PlannerRun run) {
-    Locality locality = use.mount.locality();
-    if (locality == Locality.STRIPED) {
-      stays.remove(lineage);
-      return;
-    }
-    Stay stay = stays.get(lineage);
-    if (stay == null || stay.locality != locality) {
-      Stay former = stay;
-      stay = new Stay(lineage, locality, run.now);
-      if (former != null && (former.locality == Locality.SHARED || locality == Locality.SHARED)) {
-        // Clones that come and go must not move the data each time.
-        stay.movedAt = former.movedAt;
+  private FollowedVolume note(Use use, PlannerRun run) {
+    FollowedVolume volume =
+        volumes.computeIfAbsent(use.load.lineage(), id -> new FollowedVolume(id, use.mount));
+    boolean isAlone = use.sessions == 1 && use.mount.locality() != Locality.SHARED;
+    volume.note(isAlone ? use.server : null, use.load, use.mount, run);
+    return volume;
+  }
+
+  /** The lineages whose replicas the next reports are to list in full. */
+  List<VolumeId> wanted() {
+    return wanted.stream().map(volume -> volume.lineage).toList();
+  }
+
+  /**
+   * Plans the moves of the lineages that the reports list.
+   *
+   * @param searches makes a search in the layout
+   * @param mayCopy false while other goals or repairs have work. Roles are handed over even then
+   */
+  void plan(
+      PlannedLayout layout,
+      Function<VolumeId, LocalitySearch> searches,
+      boolean mayCopy,
+      PlannerRun run) {
+    FullLinkRelief relief = new FullLinkRelief(run.survey.links());
+    CopyBatch batch = new CopyBatch(run.survey.links());
+    for (FollowedVolume volume : wanted) {
+      if (volume.stay.seenAt() < run.now) {
+        continue;
       }
-      stays.put(lineage, stay);
+      LocalitySearch search = searches.apply(volume.lineage);
+      search.inventory(volume.partitions()).ifPresent(volume::noteInventory);
+      int before = layout.shifts.size();
+      if (volume.isHandoverDue(0, run)) {
+        handOver(volume, search, relief, run);
+      }
+      if (mayCopy && volume.isCopyingDue(0, run)) {
+        copy(volume, search, batch, run);
+      }
+      volume.noteSearch(run.now);
+      log(volume, layout.shifts.subList(before, layout.shifts.size()), run);
     }
-    boolean isAlone = use.sessions == 1 && locality != Locality.SHARED;
-    stay.note(isAlone ? use.server : null, use.mount, use.iops, run);
   }
 
-  /** The volume in use whose data are to move next. One is finished before another begins. */
-  Optional<Stay> due(double now) {
-    return stays.values().stream()
-        .filter(stay -> stay.isDue(now))
-        .min(
-            Comparator.comparing((Stay stay) -> !stay.hasBegun)
-                .thenComparingDouble(stay -> stay.pausedUntil));
+  private static void handOver(
+      FollowedVolume volume, LocalitySearch search, FullLinkRelief relief, PlannerRun run) {
+    ServerId server = volume.stay.server();
+    if (server != null) {
+      volume.handedOver(
+          volume.locality() == Locality.STRIPED
+              ? search.relieve(relief, volume)
+              : search.handOverTo(server, run.survey.hasFullLink()),
+          run.now);
+    }
   }
 
-  /** Whether a lineage's only session has settled at this server. */
+  private static void copy(
+      FollowedVolume volume, LocalitySearch search, CopyBatch batch, PlannerRun run) {
+    ServerId server = volume.stay.server();
+    if (!search.isSettled(volume.partitions())) {
+      volume.gathered(0, Obstacle.UNSETTLED, run.now);
+    } else if (server == null) {
+      if (batch.isEmpty()) {
+        boolean hasFoundMoves = search.stripe(batch);
+        volume.striped(search.copiesMoved(), hasFoundMoves, run.now);
+      }
+    } else if (batch.hasSpaceFor(server)) {
+      Obstacle obstacle = search.gatherAt(server, batch, volume.copiesLeftToday());
+      if (obstacle != null || search.copiesMoved() > 0) {
+        volume.gathered(search.copiesMoved(), obstacle, run.now);
+      }
+    }
+  }
+
+  private static void log(FollowedVolume volume, List<ReplicaMove> moves, PlannerRun run) {
+    for (Goal goal : List.of(Goal.LOCALITY, Goal.LEAD)) {
+      List<ReplicaMove> its = moves.stream().filter(move -> move.goal() == goal).toList();
+      if (!its.isEmpty()) {
+        run.decide(
+            goal == Goal.LEAD ? ActionKind.LEAD : ActionKind.MOVE,
+            MoveScheduler.action(goal, its),
+            volume.reason(),
+            its.get(0).copy().volume().value());
+      }
+    }
+  }
+
+  /**
+   * Chooses the lineages for the next run: first those with roles to hand over, and then those that
+   * have waited longest. While a link is busy, client distribution needs the outlook of all.
+   */
+  void chooseWanted(PlannerRun run) {
+    boolean needsOutlooks = run.survey.hasBusyLink() && run.allows(ActionKind.MOVE);
+    List<FollowedVolume> due =
+        inUse.stream()
+            .filter(
+                volume ->
+                    volume.isHandoverDue(NEXT_RUN_SECONDS, run)
+                        || volume.isCopyingDue(NEXT_RUN_SECONDS, run)
+                        || ((needsOutlooks || volume.isWaitingToRepay(run))
+                            && volume.needsInventory(run.now)))
+            .sorted(
+                Comparator.comparing(
+                        (FollowedVolume volume) -> !volume.isHandoverDue(NEXT_RUN_SECONDS, run))
+                    .thenComparingDouble(FollowedVolume::searchedAt))
+            .toList();
+    List<FollowedVolume> chosen = new ArrayList<>();
+    int partitions = 0;
+    for (FollowedVolume volume : due) {
+      if (partitions < MAX_LISTED_PARTITIONS && run.survey.sites().size() > 1) {
+        chosen.add(volume);
+        partitions += volume.partitions();
+      }
+    }
+    wanted = chosen;
+  }
+
+  /** Whether this server is a lineage's home server, or is becoming that. */
   boolean isAt(VolumeId lineage, ServerId server) {
-    Stay stay = stays.get(lineage);
-    return stay != null
-        && server.equals(stay.server)
-        && (stay.hasLasted || stay.isAtHome || stay.locality == Locality.LOCAL);
+    FollowedVolume volume = volumes.get(lineage);
+    return volume != null && volume.belongsAt(server);
+  }
+
+  /** The outlook of each lineage in use. */
+  Map<VolumeId, LocalityOutlook> outlooks(PlannerRun run) {
+    Map<VolumeId, LocalityOutlook> outlooks = new HashMap<>();
+    inUse.forEach(volume -> outlooks.put(volume.lineage, volume.outlook(run)));
+    return outlooks;
   }
 }

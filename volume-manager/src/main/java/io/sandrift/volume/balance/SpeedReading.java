@@ -1,5 +1,6 @@
 package io.sandrift.volume.balance;
 
+import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
@@ -59,13 +60,22 @@ record SpeedReading(
     List<SpeedReading> all = new ArrayList<>();
     for (ServerReport report : survey.reports()) {
       DoubleSummaryStatistics its = complaints.get(report.server());
+      Link link = survey.links().get(report.server());
+      // Hosts wait for such a link, but their traffic proves its speed better than a probe could.
+      Speed proven =
+          link != null && link.isFullAsExpected() ? new Speed(link.traffic().busier(), 0) : null;
       double late =
-          !report.isDisturbed() && its != null && its.getCount() >= MIN_REPORTERS
+          proven == null && !report.isDisturbed() && its != null && its.getCount() >= MIN_REPORTERS
               ? its.getAverage()
               : 0;
       all.add(
           new SpeedReading(
-              DiskOrServer.of(report.server()), "", hostsWork ? late : 0, late, 0, report.link()));
+              DiskOrServer.of(report.server()),
+              "",
+              hostsWork ? late : 0,
+              late,
+              0,
+              proven == null ? report.link() : proven));
       // The disks of a server that stalls would look slow too.
       report.disks().stream()
           .filter(disk -> disk.takesCopies() || disk.usedBytes() > 0 || !disk.works())

@@ -3,7 +3,6 @@ package io.sandrift.volume.placement;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.partition.PartitionState;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,9 +18,6 @@ import java.util.Optional;
  */
 public final class HomeServer {
 
-  /** For how long a session works at a server before its data come there. */
-  public static final Duration LONG_STAY = Duration.ofMinutes(30);
-
   /** Free space doesn't show what other thin volumes will take, so it must suffice for several. */
   private static final int VOLUMES_TO_FIT = 8;
 
@@ -30,9 +26,14 @@ public final class HomeServer {
 
   private HomeServer() {}
 
-  /** Whether a server has enough free space to be the home server of a volume of this full size. */
-  public static boolean hasFreeSpace(long freeBytes, long sizeBytes) {
-    return sizeBytes <= freeBytes / VOLUMES_TO_FIT;
+  /**
+   * Whether a server has enough free space to be a volume's home server.
+   *
+   * @param freeBytes once the volume's data are there
+   * @param unwrittenBytes by which the volume can still grow
+   */
+  public static boolean hasFreeSpace(long freeBytes, long unwrittenBytes) {
+    return unwrittenBytes <= freeBytes / VOLUMES_TO_FIT;
   }
 
   /** Empty for a striped volume. */
@@ -48,13 +49,11 @@ public final class HomeServer {
   }
 
   /**
-   * Whether a volume's sessions belong at its home server. An {@code auto} volume that is too young
-   * to have been gathered, or has one partition, is at one server only by chance, and may be meant
-   * for many hosts.
+   * Whether a volume's sessions belong at its home server. An {@code auto} volume of one partition
+   * is at one server only by chance, and may be meant for many hosts.
    */
-  public static boolean attractsSessions(Locality locality, int partitions, Duration age) {
-    return locality == Locality.LOCAL
-        || (locality == Locality.AUTO && partitions > 1 && age.compareTo(LONG_STAY) >= 0);
+  public static boolean attractsSessions(Locality locality, int partitions) {
+    return locality == Locality.LOCAL || (locality == Locality.AUTO && partitions > 1);
   }
 
   /**

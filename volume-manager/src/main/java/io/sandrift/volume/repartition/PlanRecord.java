@@ -26,6 +26,9 @@ public record PlanRecord(
     String note,
     int version) {
 
+  /** Who runs the data planner's plans. No user can have this name. */
+  public static final String PLANNER = "the planner";
+
   public PlanRecord {
     Objects.requireNonNull(plan, "plan");
     Objects.requireNonNull(state, "state");

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -251,10 +252,16 @@ public final class PlanRecords implements AutoCloseable {
     }
   }
 
+  /** The planner's many plans don't displace those that an administrator may want to undo. */
   private void forgetOldest() throws Exception {
-    List<PlanRecord> over = list().stream().filter(record -> record.state().isOver()).toList();
-    for (PlanRecord record : over.subList(Math.min(HISTORY, over.size()), over.size())) {
-      zookeeper.delete().deletingChildrenIfNeeded().forPath(path(record.id()));
+    Map<Boolean, List<PlanRecord>> kinds =
+        list().stream()
+            .filter(record -> record.state().isOver())
+            .collect(Collectors.partitioningBy(record -> record.by().equals(PlanRecord.PLANNER)));
+    for (List<PlanRecord> over : kinds.values()) {
+      for (PlanRecord record : over.subList(Math.min(HISTORY, over.size()), over.size())) {
+        zookeeper.delete().deletingChildrenIfNeeded().forPath(path(record.id()));
+      }
     }
   }
 

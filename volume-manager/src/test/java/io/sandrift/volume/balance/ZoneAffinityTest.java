@@ -41,7 +41,7 @@ class ZoneAffinityTest {
     final List<String> partitions;
     String sessions;
     String hostZone = "";
-    Locality locality = Locality.AUTO;
+    Locality locality = Locality.STRIPED;
 
     Volume(int number, String sessions, String... partitions) {
       this.id = new VolumeId(new UUID(0, number));
@@ -201,13 +201,6 @@ class ZoneAffinityTest {
     assertThat(shifts).isEmpty();
   }
 
-  @Test
-  void aLocalVolumeIsNotCopiedSoonerForHavingFollowed() {
-    add("c", "ac", "ad", "ac", "ad").locality = Locality.LOCAL;
-    run(1500);
-    assertThat(shifts).extracting(ReplicaMove::goal).containsOnly(ReplicaMove.Goal.LEAD);
-  }
-
   private Volume add(String sessions, String... partitions) {
     volumes.add(new Volume(volumes.size(), sessions, partitions));
     return volumes.get(volumes.size() - 1);
@@ -257,10 +250,7 @@ class ZoneAffinityTest {
     boolean isBusy = busy.contains(server.value());
     for (Volume volume : volumes) {
       VolumeName name = new VolumeName("v" + volumes.indexOf(volume));
-      boolean isListed =
-          !busy.isEmpty()
-              || volume.id.equals(planner.wantedLineage())
-              || planner.followingLineages().contains(volume.id);
+      boolean isListed = !busy.isEmpty() || planner.followingLineages().contains(volume.id);
       for (int number = 0; number < volume.partitions.size(); number++) {
         List<ServerId> replicas = ids(volume.partitions.get(number));
         if (wantsCopies && isListed && replicas.contains(server)) {
@@ -272,13 +262,8 @@ class ZoneAffinityTest {
       if (volume.sessions.contains(server.value())) {
         InZone zone = InZone.at(server, zones, Stream.of(volume.hostZone), volume.entries());
         loads.add(
-            new VolumeLoad(
-                name.value(),
-                volume.id,
-                0,
-                400,
-                1,
-                Mount.at(server, 1, volume.locality, volume.entries(), zone)));
+            new VolumeLoad(name.value(), volume.id, 0, 400, 1)
+                .with(Mount.at(server, 1, volume.locality, volume.entries(), zone)));
       }
     }
     DiskLoad disk =
@@ -293,7 +278,6 @@ class ZoneAffinityTest {
             isBusy ? new Activity(1, 200, 5, 400) : new Activity(0.1, 20, 5, 50),
             new Speed(slow.contains(server.value()) ? 10 : 100, 1),
             copies);
-    return new ServerReport(
-        server, List.of(disk), List.of(), null, loads, false, planner.wantedLineage());
+    return new ServerReport(server, List.of(disk), List.of(), null, loads, false, null);
   }
 }

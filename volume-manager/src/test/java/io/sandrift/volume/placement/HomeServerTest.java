@@ -9,7 +9,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,20 +76,14 @@ class HomeServerTest {
   }
 
   @Test
-  void aYoungAutoVolumeAttractsNoSessions() {
-    assertThat(HomeServer.attractsSessions(Locality.AUTO, 64, Duration.ZERO)).isFalse();
-    assertThat(HomeServer.attractsSessions(Locality.AUTO, 64, HomeServer.LONG_STAY)).isTrue();
-  }
-
-  @Test
   void anAutoVolumeOfOnePartitionDrawsNoSessions() {
-    assertThat(HomeServer.attractsSessions(Locality.AUTO, 1, HomeServer.LONG_STAY)).isFalse();
+    assertThat(HomeServer.attractsSessions(Locality.AUTO, 1)).isFalse();
   }
 
   @Test
   void onlyAVolumeThatAsksAndIsNotSharedAttractsSessions() {
     assertThat(Locality.values())
-        .filteredOn(each -> HomeServer.attractsSessions(each, 64, Duration.ofDays(1)))
+        .filteredOn(each -> HomeServer.attractsSessions(each, 64))
         .containsExactlyInAnyOrder(Locality.LOCAL, Locality.AUTO);
   }
 

@@ -19,12 +19,15 @@ import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
 import io.sandrift.server.monitoring.diagnosis.ZoneCrossing;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.volumes.DiagnosisView;
+import io.sandrift.volume.balance.LocalityOutlook;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,6 +53,7 @@ public final class WhyResource implements AdminResource {
   private final ZooKeeperStatus coordination;
   private final Function<Volume, List<String>> diskTroubles;
   private final Supplier<List<Alert>> alerts;
+  private final Function<VolumeId, LocalityOutlook> outlooks;
   private final Semaphore places = new Semaphore(MAX_AT_ONCE);
 
   public WhyResource(
@@ -59,7 +63,9 @@ public final class WhyResource implements AdminResource {
       Supplier<Set<ServerId>> servers,
       ZooKeeperStatus coordination,
       Function<Volume, List<String>> diskTroubles,
-      Supplier<List<Alert>> alerts) {
+      Supplier<List<Alert>> alerts,
+      Function<VolumeId, LocalityOutlook> outlooks) {
+    this.outlooks = outlooks;
     this.alerts = alerts;
     this.diskTroubles = diskTroubles;
     this.catalog = catalog;
@@ -142,7 +148,7 @@ public final class WhyResource implements AdminResource {
         Math.round(10 * traffic.queueDepth()) / 10.0,
         VolumeTrafficQuery.view(traffic),
         findings.stream().map(WhyResource::finding).toList(),
-        locality(watches.forwarding(volume, seen.observations())),
+        locality(watches.forwarding(volume, seen.observations()), outlooks.apply(volume.lineage())),
         watches.crossing(volume, seen.observations()).map(WhyResource::zones).orElse(null),
         warnings,
         missing);
@@ -157,13 +163,16 @@ public final class WhyResource implements AdminResource {
         finding.advice());
   }
 
-  private static DiagnosisView.Locality locality(Forwarding forwarding) {
+  private static DiagnosisView.Locality locality(Forwarding forwarding, LocalityOutlook outlook) {
+    LocalityOutlook.Obstacle obstacle = outlook.obstacle();
     ServerId home = forwarding.homeServer();
     return new DiagnosisView.Locality(
         home == null ? null : home.value(),
         forwarding.forwardedShare(),
         forwarding.networkShare(),
-        forwarding.summary());
+        outlook.bytesToCopy(),
+        obstacle == null ? null : obstacle.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        (forwarding.summary() + " " + outlook.inWords()).strip());
   }
 
   private static DiagnosisView.Zones zones(ZoneCrossing crossing) {

@@ -5,7 +5,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ReadCounts.Reads;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.placement.HomeServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -78,11 +77,8 @@ public record Forwarding(
           "The volume is striped; 'sandrift volume set %s --locality local' asks for a home server."
               .formatted(volume);
       case SHARED -> "The volume has no home server, since it has linked clones or is multipath.";
-      case AUTO ->
-          "The volume is striped until one session has kept it busy for %d minutes, at a server whose solid-state disks have free space and spare IOPS; 'sandrift volume set %s --locality local' skips the wait."
-              .formatted(HomeServer.LONG_STAY.toMinutes(), volume);
-      case LOCAL ->
-          "The volume has no home server now. It gets one once its session's server has solid-state disks with free space and spare IOPS, at most once a day; see 'sandrift balance status'.";
+      case AUTO, LOCAL ->
+          "The volume has no home server now. It gets one at the server of its only host's session.";
     };
   }
 }

@@ -8,14 +8,16 @@ import io.sandrift.volume.repartition.Move;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Throttles the resyncs for which this server is the source. All of them back off when client
  * latency rises. Resyncs caused by a plan also obey its rate limit; the others are repairs, and
- * back off less. Called on one thread.
+ * back off less. Only moves that relieve a full link keep a steady rate. Called on one thread.
  */
 final class AdaptiveResyncThrottle implements ResyncThrottle {
 
@@ -25,15 +27,23 @@ final class AdaptiveResyncThrottle implements ResyncThrottle {
   /** Maximum wait, because the plan's rate may change meanwhile. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private record Resync(VolumeId volume, int partition, ServerId to) {}
+  private record Resync(VolumeId volume, int partition, ServerId to) {
+    static Resync of(Move move) {
+      return new Resync(move.volumeId(), move.partition(), move.to());
+    }
+  }
 
   private final LongSupplier nanoTime;
   private final CopyRateControl repairs;
   private final CopyRateControl moves;
+  private final CopyRateControl steadyMoves;
   private final Map<ServerId, Long> lastSent = new HashMap<>();
 
   /** The resyncs of plans, each with its limit in bytes a second; 0 for none. */
   private volatile Map<Resync, Double> planned = Map.of();
+
+  /** Those of them that don't back off. */
+  private volatile Set<Resync> steady = Set.of();
 
   private volatile double movedPerSecond;
 
@@ -57,15 +67,19 @@ final class AdaptiveResyncThrottle implements ResyncThrottle {
     this.nanoTime = nanoTime;
     this.repairs = CopyRateControl.ofRepairs(() -> worst(self, slowdown), nanoTime, clock);
     this.moves = new CopyRateControl(() -> worst(self, slowdown), nanoTime, clock);
+    this.steadyMoves = new CopyRateControl(CopyRateControl.Foreground.UNKNOWN, nanoTime, clock);
     this.heldAt = nanoTime.getAsLong() - LATELY_NANOS;
   }
 
-  /** These are the moves that plans ask for, each with its limit in bytes a second; 0 for none. */
-  void limit(Map<Move, Double> limits) {
+  /**
+   * These are the moves that plans ask for, each with its limit in bytes a second; 0 for none.
+   *
+   * @param atSteadyRate those that run at their limit, whatever the clients' latency
+   */
+  void limit(Map<Move, Double> limits, Set<Move> atSteadyRate) {
     Map<Resync, Double> resyncs = new HashMap<>();
-    limits.forEach(
-        (move, limit) ->
-            resyncs.put(new Resync(move.volumeId(), move.partition(), move.to()), limit));
+    limits.forEach((move, limit) -> resyncs.put(Resync.of(move), limit));
+    steady = atSteadyRate.stream().map(Resync::of).collect(Collectors.toSet());
     long now = nanoTime.getAsLong();
     withdrawn.values().removeIf(at -> now - at >= LATELY_NANOS);
     planned.keySet().stream()
@@ -97,9 +111,10 @@ final class AdaptiveResyncThrottle implements ResyncThrottle {
       return since != null && now - since < LATELY_NANOS ? LONGEST_WAIT_NANOS : 0;
     }
     lastSent.put(to, now);
-    moves.limit(limit);
-    long wait = moves.dueOfSeveral(isCounted ? 0 : PartitionMetadata.GRAIN_BYTES);
-    movedPerSecond = moves.measured();
+    CopyRateControl control = controlOf(resync);
+    control.limit(limit);
+    long wait = control.dueOfSeveral(isCounted ? 0 : PartitionMetadata.GRAIN_BYTES);
+    movedPerSecond = control.measured();
     isCounted = wait > 0;
     if (wait > 0) {
       heldAt = now;
@@ -121,12 +136,17 @@ final class AdaptiveResyncThrottle implements ResyncThrottle {
   @Override
   public long recordCopied(VolumeId volume, int partition, ServerId to, int bytes) {
     lastSent.put(to, nanoTime.getAsLong());
-    if (!planned.containsKey(new Resync(volume, partition, to))) {
+    Resync resync = new Resync(volume, partition, to);
+    if (!planned.containsKey(resync)) {
       return repairs.dueOfSeveral(bytes);
     }
     // The next copy waits for the further grains and layers of this one.
-    moves.dueOfSeveral(Math.max(0, bytes - PartitionMetadata.GRAIN_BYTES));
+    controlOf(resync).dueOfSeveral(Math.max(0, bytes - PartitionMetadata.GRAIN_BYTES));
     return 0;
+  }
+
+  private CopyRateControl controlOf(Resync resync) {
+    return steady.contains(resync) ? steadyMoves : moves;
   }
 
   private double worst(ServerId self, RepartitionAgent.Slowdown slowdown) {

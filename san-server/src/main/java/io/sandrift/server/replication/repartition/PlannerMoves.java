@@ -12,8 +12,17 @@ import java.util.OptionalLong;
  */
 public interface PlannerMoves {
 
-  /** Runs the planner's moves, which it has checked itself. They give way to any other plan. */
-  OptionalLong runForPlanner(Plan plan);
+  /**
+   * Runs the planner's moves, which it has checked itself. They give way to any other plan.
+   *
+   * @param bytesPerSecond at which each server sends, whatever hosts wait for; 0 to yield to hosts
+   */
+  OptionalLong runForPlanner(Plan plan, long bytesPerSecond);
+
+  /** Runs moves that yield to hosts. */
+  default OptionalLong runForPlanner(Plan plan) {
+    return runForPlanner(plan, 0);
+  }
 
   /** Cancels the planner's plans, and keeps what they have moved. */
   void stopPlanner();
@@ -22,4 +31,7 @@ public interface PlannerMoves {
 
   /** The plans that aren't over, from memory. */
   List<PlanRecord> unfinished();
+
+  /** Plans that ran or run, the newest first. */
+  List<PlanRecord> history();
 }

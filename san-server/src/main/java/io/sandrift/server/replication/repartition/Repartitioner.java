@@ -57,8 +57,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Repartitioner.class);
 
-  /** No user can have this name. */
-  private static final String PLANNER = "the planner";
+  private static final String AUTO_REBALANCE = "auto-rebalance";
 
   /** How a request to run or change a plan ended. */
   public sealed interface Answer {
@@ -191,7 +190,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
             if (isAllowed.getAsBoolean()
                 && Membership.isFirst(self, members.get().stream().map(Member::id).toList())) {
               auto.check(clusterFacts(), history(), expectedRate(), clock.instant())
-                  .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
+                  .ifPresent(plan -> run(plan, 0, AUTO_REBALANCE));
             }
           } catch (RuntimeException e) {
             FaultHandler.reportIfBug("Checking whether partitions should move", e);
@@ -259,8 +258,9 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   }
 
   @Override
-  public OptionalLong runForPlanner(Plan plan) {
-    return records.begin(plan, 0, PLANNER) instanceof PlanRecords.Beginning.Begun begun
+  public OptionalLong runForPlanner(Plan plan, long bytesPerSecond) {
+    return records.begin(plan, bytesPerSecond, PlanRecord.PLANNER)
+            instanceof PlanRecords.Beginning.Begun begun
         ? OptionalLong.of(begun.record().id())
         : OptionalLong.empty();
   }
@@ -278,7 +278,11 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   }
 
   public static boolean isThePlanners(PlanRecord record) {
-    return record.by().equals(PLANNER);
+    return record.by().equals(PlanRecord.PLANNER);
+  }
+
+  public static boolean isByHand(PlanRecord record) {
+    return !isThePlanners(record) && !record.by().equals(AUTO_REBALANCE);
   }
 
   @Override
@@ -291,7 +295,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
         .formatted(other.id(), other.plan().purpose());
   }
 
-  /** Plans that ran or run, the newest first. */
+  @Override
   public List<PlanRecord> history() {
     return records.list();
   }

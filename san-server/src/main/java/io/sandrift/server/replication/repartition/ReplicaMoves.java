@@ -55,20 +55,24 @@ final class ReplicaMoves {
     followed = plans;
     followedAt = now;
     Map<Move, Double> limits = new LinkedHashMap<>();
+    Set<Move> steady = new HashSet<>();
     for (PlanRecord plan : plans) {
       if (plan.state().isMoving()) {
         double limit = limit(plan);
         plan.plan().moves().forEach(move -> limits.put(move, limit));
+        if (limit > 0 && Repartitioner.isThePlanners(plan)) {
+          steady.addAll(plan.plan().moves());
+        }
       }
     }
-    pace.limit(limits);
+    pace.limit(limits, steady);
     orders.post(limits);
   }
 
   /** The share of a plan's rate for each server that still has data to send. */
   private double limit(PlanRecord plan) {
-    if (plan.bytesPerSecond() == 0) {
-      return 0;
+    if (plan.bytesPerSecond() == 0 || Repartitioner.isThePlanners(plan)) {
+      return (double) plan.bytesPerSecond(); // the planner's rate is for each server
     }
     Set<ServerId> senders = new HashSet<>();
     Map<VolumeId, Optional<PartitionMap>> maps = new HashMap<>();

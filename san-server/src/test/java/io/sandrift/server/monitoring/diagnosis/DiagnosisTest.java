@@ -261,7 +261,7 @@ class DiagnosisTest {
             "a",
             1,
             inFlight,
-            new Traffic(commands, 4096.0 * commands, busy, held, (double) depth * commands),
+            new Traffic(commands, 4096.0 * commands, 0, busy, held, (double) depth * commands),
             new Disk(disk, 0.004, 8, storeComputing),
             List.of(link),
             new Processor(running, waiting, threadWork, 0.1),

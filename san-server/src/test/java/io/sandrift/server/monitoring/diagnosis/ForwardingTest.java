@@ -40,7 +40,7 @@ class ForwardingTest {
         "a",
         1,
         0,
-        new Traffic(0, 0, 0, 0, 0),
+        Traffic.NONE,
         new Observation.Disk(idle, 0, 1, 0),
         List.of(),
         new Observation.Processor(0, 0, idle, 0),

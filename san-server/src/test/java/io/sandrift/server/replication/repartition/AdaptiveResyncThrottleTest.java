@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.repartition.Move;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,22 +48,30 @@ class AdaptiveResyncThrottleTest {
 
   @Test
   void thePlansRateHoldsForItsMovesOnly() {
-    pace.limit(Map.of(MOVE, 100e3));
+    pace.limit(Map.of(MOVE, 100e3), Set.of());
     assertThat(rate(0, 20)).isBetween(99e3, 101e3);
     assertThat(rate(1, 1)).isGreaterThan(190e6);
   }
 
   @Test
   void aLimitOfLessThanAGrainEachSecondIsKept() {
-    pace.limit(Map.of(MOVE, 1000.0));
+    pace.limit(Map.of(MOVE, 1000.0), Set.of());
     assertThat(rate(0, 600)).isBetween(990.0, 1010.0);
   }
 
   @Test
+  void aMoveOffAFullLinkKeepsItsRateWhileClientsWait() {
+    pace.limit(Map.of(MOVE, 50e6), Set.of(MOVE));
+    rate(0, 1);
+    slowdown = 5;
+    assertThat(rate(0, 70)).isBetween(49e6, 51e6);
+  }
+
+  @Test
   void aLimitIsLiftedAtOnce() {
-    pace.limit(Map.of(MOVE, 1.0));
+    pace.limit(Map.of(MOVE, 1.0), Set.of());
     now += untilTurn(0);
-    pace.limit(Map.of(MOVE, 0.0));
+    pace.limit(Map.of(MOVE, 0.0), Set.of());
     assertThat(untilTurn(0)).isZero();
     assertThat(now).isLessThan(TimeUnit.SECONDS.toNanos(1));
   }
@@ -70,13 +79,13 @@ class AdaptiveResyncThrottleTest {
   @Test
   void allLayersOfAGrainCount() {
     layers = 5;
-    pace.limit(Map.of(MOVE, 10e6));
+    pace.limit(Map.of(MOVE, 10e6), Set.of());
     assertThat(rate(0, 20)).isBetween(9.9e6, 10.1e6);
   }
 
   @Test
   void aMoveGivesWayToClientsFromItsLimitDown() {
-    pace.limit(Map.of(MOVE, 20e6));
+    pace.limit(Map.of(MOVE, 20e6), Set.of());
     rate(0, 30);
     slowdown = 5;
     rate(0, 6);
@@ -85,8 +94,8 @@ class AdaptiveResyncThrottleTest {
 
   @Test
   void aMoveThatIsPausedDoesNotContinueAsARepair() {
-    pace.limit(Map.of(MOVE, 1.0));
-    pace.limit(Map.of());
+    pace.limit(Map.of(MOVE, 1.0), Set.of());
+    pace.limit(Map.of(), Set.of());
     assertThat(untilTurn(0)).isPositive();
   }
 

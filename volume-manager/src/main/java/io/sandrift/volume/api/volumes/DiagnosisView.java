@@ -29,11 +29,18 @@ public record DiagnosisView(
   public record Finding(
       String cause, double share, String subject, String summary, String advice) {}
 
-  /** How much of the I/O is forwarded between servers. */
+  /**
+   * How much of the I/O is forwarded between servers.
+   *
+   * @param bytesToCopy of the partitions that the server of its only session lacks
+   * @param obstacle why those aren't being copied there
+   */
   public record Locality(
       @Nullable String homeServer,
       @Nullable Double forwardedShare,
       @Nullable Double networkShare,
+      @Nullable Long bytesToCopy,
+      @Nullable String obstacle,
       String summary) {}
 
   /**
