@@ -31,6 +31,11 @@ public record InitiatorPattern(String value) {
     }
   }
 
+  /** Whether the pattern is a prefix, and so matches many names. */
+  public boolean isPrefix() {
+    return value.endsWith(REST);
+  }
+
   /** Whether the pattern matches this initiator name. */
   public boolean matches(String initiator) {
     return matches(value, IscsiName.normalised(initiator));

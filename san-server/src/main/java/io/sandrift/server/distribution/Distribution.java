@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
@@ -79,7 +78,7 @@ public final class Distribution
   private final SessionArrivals arrivals;
   private final LoginReservations reservations;
   private volatile ServerPhase phase = ServerPhase.STARTING;
-  private volatile Consumer<String> onLocalHost = target -> {};
+  private volatile HostListener onHost = (target, isOnThisMachine) -> {};
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
@@ -311,15 +310,15 @@ public final class Distribution
 
   @Override
   public void began(Session session) {
-    thread.execute(() -> arrivals.began(session, onLocalHost));
+    thread.execute(() -> arrivals.began(session, onHost));
   }
 
   /**
-   * Sets a listener that is called with the target's name whenever a host on this machine begins a
-   * session with this server. It must not block.
+   * Sets the listener for hosts' sessions. It isn't told of Sandrift's own client, nor under a
+   * policy that ignores where a volume's data are.
    */
-  public void onLocalHost(Consumer<String> listener) {
-    onLocalHost = listener;
+  public void onHost(HostListener listener) {
+    onHost = listener;
   }
 
   @Override

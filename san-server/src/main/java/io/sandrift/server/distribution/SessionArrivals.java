@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +54,7 @@ final class SessionArrivals {
     this.onArrival = onArrival;
   }
 
-  /**
-   * @param onLocalHost called with the target's name if the host is on this machine
-   */
-  void began(Session session, Consumer<String> onLocalHost) {
+  void began(Session session, HostListener onHost) {
     SessionIdentity identity = session.identity();
     Target target = targets.find(String.valueOf(identity.targetName()));
     if (target == null || session.whenEnded().isDone()) {
@@ -67,8 +63,9 @@ final class SessionArrivals {
     @Nullable Assignment why = locator.take(identity.id());
     served.add(new ServedSessions.Served(session, target, why));
     lists.changed();
-    if (isOwnHost(session, target)) {
-      onLocalHost.accept(target.name());
+    if (isHost(identity.initiatorName())
+        && allocator.policy(target.service()) instanceof BalancingPolicy) {
+      onHost.arrived(target.name(), isOnThisMachine(session));
     }
     DistributionMessages.Arrived notification =
         new DistributionMessages.Arrived(
@@ -123,17 +120,17 @@ final class SessionArrivals {
   }
 
   /**
-   * Whether the session belongs to a host on this server's machine. Sandrift's own client doesn't
-   * count: it only fills or reads a volume, for hosts that may be anywhere.
+   * Sandrift's own client is no host: it fills or reads a volume for hosts that may be anywhere.
    */
-  private boolean isOwnHost(Session session, Target target) {
-    DistributionMessages.SessionRef who = SessionHandover.sessionRef(session, Trace.NONE);
-    return Optional.ofNullable(who.address())
-            .flatMap(environment::serverAt)
-            .equals(Optional.of(environment.self()))
-        && (!who.initiator().startsWith(VolumeName.TARGET_PREFIX)
-            || AttachmentName.idOf(who.initiator()).isPresent())
-        && allocator.policy(target.service()) instanceof BalancingPolicy;
+  private static boolean isHost(String initiator) {
+    return !initiator.startsWith(VolumeName.TARGET_PREFIX)
+        || AttachmentName.idOf(initiator).isPresent();
+  }
+
+  private boolean isOnThisMachine(Session session) {
+    return Optional.ofNullable(SessionHandover.sessionRef(session, Trace.NONE).address())
+        .flatMap(environment::serverAt)
+        .equals(Optional.of(environment.self()));
   }
 
   /**

@@ -52,8 +52,8 @@ import io.sandrift.server.admin.sessions.DisconnectResource;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.admin.sessions.PoliciesResource;
 import io.sandrift.server.admin.sessions.RevokedPasses;
+import io.sandrift.server.admin.sessions.SessionData;
 import io.sandrift.server.admin.sessions.SessionTerminator;
-import io.sandrift.server.admin.sessions.SessionZones;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.admin.snapshots.SchedulesResource;
 import io.sandrift.server.admin.snapshots.SnapshotSizes;
@@ -431,7 +431,7 @@ final class AdminResources {
             hostTokens,
             clock),
         new SessionsResource(
-            distribution, moves, catalog, status, new SessionZones(cluster.zones(), catalogCache)),
+            distribution, moves, catalog, status, cluster.zones(), new SessionData(catalogCache)),
         new DisconnectResource(distribution, ending),
         new PoliciesResource(distribution, cluster.portals().targets()));
   }

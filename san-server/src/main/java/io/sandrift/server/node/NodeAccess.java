@@ -101,13 +101,17 @@ record NodeAccess(
                 cluster.peers().calls(),
                 () ->
                     cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList()));
+    ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
+    qos.findCopyingBy(
+        (volume, initiator) ->
+            imports.cached(volume).isPresent() || access.isPass(volume, initiator));
     return new NodeAccess(
         authentication,
         AccessDefaults.of(settings.get(ServerSettings.ACCESS_OPEN), authentication, secret),
         lost,
         abandoned,
         access,
-        parts.add(new ImportMarks(storage.zookeeper())),
+        imports,
         users,
         sso,
         validTokens,
@@ -118,6 +122,11 @@ record NodeAccess(
   TargetGuard guard() {
     return new ImportGuard(
         new VolumeGuard(lists, targets::idOf, authentication), imports, lists, targets::idOf);
+  }
+
+  /** See {@link io.sandrift.server.iscsi.access.AccessList#admitsOneHost}. Doesn't block. */
+  boolean admitsOneHost(String target) {
+    return targets.idOf(target).filter(volume -> lists.of(volume).admitsOneHost()).isPresent();
   }
 
   /** The volume name prefixes to which API users are restricted. */

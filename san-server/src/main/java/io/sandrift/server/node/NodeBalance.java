@@ -58,6 +58,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     EmptyVolumeLocalizer homes =
         new EmptyVolumeLocalizer(
             local,
+            local.qos()::sessionsOf,
             view::members,
             volume ->
                 table.mode() == BalanceMode.FULL
@@ -67,8 +68,16 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             peers.calls());
     parts.add(homes).start();
     view.distribution()
-        .onLocalHost(
-            target -> volumes.access().targets().lineageOf(target).ifPresent(homes::hostArrived));
+        .onHost(
+            (target, isOnThisMachine) -> {
+              if (isOnThisMachine || volumes.access().admitsOneHost(target)) {
+                volumes
+                    .access()
+                    .targets()
+                    .lineageOf(target)
+                    .ifPresent(lineage -> homes.hostArrived(lineage, isOnThisMachine));
+              }
+            });
     MeasurementInterference disturbances =
         MeasurementInterference.ofThisProcess(peers.links().stretch());
     BalanceAgent agent =

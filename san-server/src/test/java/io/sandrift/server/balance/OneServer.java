@@ -80,23 +80,18 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
 
   /** Adds a lineage that a leads, with a second copy at b. */
   VolumeId add(String name, int partitions, String diskClass, boolean isInTrash) {
+    return add(name, partitions, diskClass, isInTrash, Locality.STRIPED);
+  }
+
+  VolumeId add(
+      String name, int partitions, String diskClass, boolean isInTrash, Locality locality) {
     VolumeId id = VolumeId.random();
     VolumeName named = new VolumeName(name);
     lineages.put(
         id,
         new Open(
             new LineageSpec(
-                id,
-                named,
-                named,
-                isInTrash,
-                1L << 30,
-                UNIT,
-                partitions,
-                2,
-                1,
-                diskClass,
-                Locality.STRIPED),
+                id, named, named, isInTrash, 1L << 30, UNIT, partitions, 2, 1, diskClass, locality),
             new PartitionMap(
                 id, 0, Collections.nCopies(partitions, PartitionState.first(List.of(A, B))))));
     return id;

@@ -88,7 +88,7 @@ public record LiveProperties(
             title = "Locality",
             words =
                 "Whether a whole copy is kept at its host's server: striped doesn't ask for that,"
-                    + " local does, and auto does after half an hour's use by one host",
+                    + " local does, and auto does once a single host uses it",
             byDefault = "striped",
             setting = "volume.locality",
             form = "striped|local|auto")

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.net.zone.Zones;
-import io.sandrift.volume.cache.CatalogCache;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionState;
 import java.net.InetAddress;
 import java.util.List;
@@ -15,7 +13,7 @@ import java.util.List;
  * its reads that cross zones. It adds nothing if only one zone is involved, and answers from
  * memory.
  */
-public record SessionZones(Zones zones, CatalogCache catalogCache) {
+record SessionZones(Zones zones, SessionData data) {
 
   ObjectNode addTo(ObjectNode view, SessionInfo session) {
     String server = zones.of(new ServerId(session.server()));
@@ -35,12 +33,7 @@ public record SessionZones(Zones zones, CatalogCache catalogCache) {
   private double fetchedShare(SessionInfo session, String zone) {
     ServerId server = new ServerId(session.server());
     boolean isSnapshot = session.volume().contains(":");
-    List<PartitionState> partitions =
-        catalogCache
-            .volume(new VolumeName(session.volume().split(":", 2)[0]))
-            .flatMap(volume -> catalogCache.map(volume.lineage()))
-            .map(map -> map.unpack().entries())
-            .orElse(List.of());
+    List<PartitionState> partitions = data.partitions(session);
     long fetched =
         partitions.stream()
             .filter(entry -> isSnapshot || !entry.inSync().contains(server))

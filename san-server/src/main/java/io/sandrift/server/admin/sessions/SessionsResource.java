@@ -18,6 +18,7 @@ import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionPage;
 import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.server.distribution.policy.MoveGain;
+import io.sandrift.server.net.zone.Zones;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -46,6 +47,7 @@ public final class SessionsResource implements AdminResource {
   private final VolumeCatalog catalog;
   private final ServerStatus status;
   private final SessionZones zones;
+  private final SessionData data;
 
   /**
    * @param catalog resolves the volume by which a request filters sessions
@@ -56,8 +58,10 @@ public final class SessionsResource implements AdminResource {
       MoveOperations moves,
       VolumeCatalog catalog,
       ServerStatus status,
-      SessionZones zones) {
-    this.zones = Objects.requireNonNull(zones);
+      Zones zones,
+      SessionData data) {
+    this.zones = new SessionZones(zones, data);
+    this.data = Objects.requireNonNull(data);
     this.catalog = Objects.requireNonNull(catalog);
     this.status = Objects.requireNonNull(status);
     this.distribution = Objects.requireNonNull(distribution);
@@ -162,6 +166,7 @@ public final class SessionsResource implements AdminResource {
         DistributionCalls.answerTo(distribution.session(id))
             .orElseThrow(() -> new Problem(404, "there is no session '" + id + "'"));
     ObjectNode view = view(session);
+    data.addTo(view, session);
     var decisions = view.putArray("decisions");
     DistributionCalls.answerTo(distribution.assignments(id, MAX_DECISIONS))
         .forEach(each -> decisions.add(view(each)));
@@ -229,7 +234,7 @@ public final class SessionsResource implements AdminResource {
     return zones.addTo(view, session);
   }
 
-  private static ObjectNode view(Assignment each) {
+  static ObjectNode view(Assignment each) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -247,6 +252,12 @@ public final class SessionsResource implements AdminResource {
             .put("trace", each.trace() == null ? "" : each.trace());
     ObjectNode numbers = view.putObject("numbers");
     each.numbers().forEach(numbers::put);
+    if (numbers.has("link.after")) {
+      view.putObject("expected")
+          .put("linkBefore", rounded(numbers.path("link.before").asDouble()))
+          .put("linkAfter", rounded(numbers.path("link.after").asDouble()))
+          .put("shareToCopy", rounded(numbers.path("share.toCopy").asDouble()));
+    }
     MoveGain.in(each.numbers())
         .ifPresent(
             gain -> {
@@ -262,7 +273,11 @@ public final class SessionsResource implements AdminResource {
         .objectNode()
         .put("operationsPerSecond", Math.round(service.operationsPerSecond()))
         .put("bytesPerSecond", Math.round(service.bytesPerSecond()))
-        .put("latencyMillis", Math.rint(1000 * service.latencyMillis()) / 1000)
-        .put("failedShare", Math.rint(1000 * service.failedShare()) / 1000);
+        .put("latencyMillis", rounded(service.latencyMillis()))
+        .put("failedShare", rounded(service.failedShare()));
+  }
+
+  private static double rounded(double value) {
+    return Math.rint(1000 * value) / 1000;
   }
 }

@@ -142,6 +142,19 @@ public record AccessList(
     return isOpen || rules.stream().anyMatch(AccessRule::isAllowed);
   }
 
+  /** Whether it has one attachment, or else is closed and allows one initiator by its full name. */
+  public boolean admitsOneHost() {
+    if (!attachments.isEmpty()) {
+      return attachments.all().stream().filter(each -> !each.detaching()).count() == 1;
+    }
+    List<String> allowed =
+        rules.stream().filter(AccessRule::isAllowed).map(AccessRule::initiator).distinct().toList();
+    return !isOpen
+        && allowed.size() == 1
+        && !allowed.get(0).isEmpty()
+        && !new InitiatorPattern(allowed.get(0)).isPrefix();
+  }
+
   /** Adds a rule, replacing any rule with the same initiator and network. */
   public AccessList with(AccessRule rule) {
     List<AccessRule> changed = new ArrayList<>(without(rule).rules);

@@ -4,6 +4,7 @@ import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.scsi.task.HostKind;
 import io.sandrift.volume.catalog.Limits;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -132,8 +133,9 @@ final class MountedVolume {
     return sessions.keySet().stream().mapToInt(session -> session.counters().inFlight()).sum();
   }
 
-  synchronized int sessions() {
-    return sessions.size();
+  /** The initiator's name of each session. */
+  synchronized List<String> initiators() {
+    return sessions.keySet().stream().map(session -> session.identity().initiatorName()).toList();
   }
 
   synchronized Traffic rates() {

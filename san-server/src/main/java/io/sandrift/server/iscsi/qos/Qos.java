@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -42,6 +43,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   private long measuredNanos = System.nanoTime();
   private volatile long guaranteedIops;
   private volatile List<NeighbourLimit> lowered = List.of();
+  private volatile BiPredicate<VolumeId, String> isCopying = (volume, initiator) -> false;
 
   /**
    * @param volumes finds a target's volume in memory
@@ -104,13 +106,25 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
     return volume == null ? Traffic.NONE : volume.rates();
   }
 
-  /** How many sessions a volume has here, without those of its snapshots. */
+  /**
+   * Sets the test for whether an initiator only copies a volume, as an import or an export does. It
+   * must not block.
+   */
+  public void findCopyingBy(BiPredicate<VolumeId, String> isCopying) {
+    this.isCopying = isCopying;
+  }
+
+  /**
+   * How many sessions of hosts a volume has here, without those of its snapshots. A session that
+   * only copies the volume doesn't count, so that the data never follow it.
+   */
   public int sessionsOf(VolumeName name) {
-    return byName
-        .apply(name)
-        .map(volume -> mounted.get(volume.status().target().value()))
-        .map(MountedVolume::sessions)
-        .orElse(0);
+    Volume volume = byName.apply(name).orElse(null);
+    MountedVolume here = volume == null ? null : mounted.get(volume.status().target().value());
+    return volume == null || here == null
+        ? 0
+        : (int)
+            here.initiators().stream().filter(each -> !isCopying.test(volume.id(), each)).count();
   }
 
   /** The sum of the minimums of the volumes that have sessions here. */

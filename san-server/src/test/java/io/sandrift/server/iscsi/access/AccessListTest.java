@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,48 @@ class AccessListTest {
       assertThat(list.admits(new IscsiName(name).value(), at("10.1.2.3"))).isFalse();
       assertThat(AccessListJson.decode(AccessListJson.encode(list))).isEqualTo(list);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "iqn.2026-11.com.example:host1, '', true",
+    "iqn.2026-11.com.example:host1, 10.1.0.0/16, true",
+    "iqn.2026-11.com.example:host*, '', false",
+    "'', 10.1.0.0/16, false"
+  })
+  void onlyARuleWithAFullNameAdmitsOneHost(String initiator, String network, boolean isOne) {
+    AccessRule rule = new AccessRule(true, initiator, network);
+    assertThat(AccessList.CLOSED.with(rule).admitsOneHost()).isEqualTo(isOne);
+    assertThat(AccessList.OPEN.with(rule).admitsOneHost()).isFalse();
+  }
+
+  @Test
+  void hostsAreCountedByTheNamesThatAreAllowed() {
+    AccessList one =
+        AccessList.CLOSED
+            .with(new AccessRule(true, HOST, "10.1.0.0/16"))
+            .with(new AccessRule(true, HOST, "10.2.0.0/16"))
+            .with(new AccessRule(false, HOST + "2", ""));
+
+    assertThat(one.admitsOneHost()).isTrue();
+    assertThat(one.with(new AccessRule(true, HOST + "3", "")).admitsOneHost()).isFalse();
+    assertThat(AccessList.CLOSED.admitsOneHost()).isFalse();
+  }
+
+  @Test
+  void oneSharedAttachmentAdmitsOneHost() {
+    Attachment first = sharedAttachment("node1");
+    AccessList one = AccessList.OPEN.attached(all -> all.with(first));
+    AccessList two = one.attached(all -> all.with(sharedAttachment("node2")));
+
+    assertThat(one.admitsOneHost()).isTrue();
+    assertThat(two.admitsOneHost()).isFalse();
+    assertThat(two.attached(all -> all.detaching(first)).admitsOneHost()).isTrue();
+  }
+
+  private static Attachment sharedAttachment(String host) {
+    return new Attachment(
+        host, AttachmentName.create(host, false), false, null, Instant.EPOCH, false);
   }
 
   @Test

@@ -7,9 +7,14 @@ import io.sandrift.volume.cli.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Formats the admin API's sessions as tables. */
 final class SessionViews {
+
+  /** The numbers of a decision that its expected and measured gain already show. */
+  private static final Pattern SHOWN_IN_WORDS =
+      Pattern.compile("(before|after)\\..*|link\\.(before|after)|share\\.toCopy");
 
   private SessionViews() {}
 
@@ -46,14 +51,15 @@ final class SessionViews {
     if (session.has("loginRefusal")) {
       table.row("Can't be moved", session.path("loginRefusal").asText());
     }
+    if (session.has("data")) {
+      table.row("Data here", data(session.path("data")));
+    }
     JsonNode zones = session.path("zones");
     if (zones.isObject()) {
       table
           .row("Host's zone", zone(zones.path("host")))
           .row("Server's zone", zone(zones.path("server")))
-          .row(
-              "Crossing zones",
-              Math.round(100 * zones.path("crossingShare").asDouble()) + " % of the bytes read");
+          .row("Crossing zones", percent(zones.path("crossingShare")) + " of the bytes read");
     }
     JsonNode why = session.path("why");
     table.row(
@@ -77,6 +83,9 @@ final class SessionViews {
               + decision.path("policy").asText()
               + ": "
               + decision.path("reason").asText());
+      if (decision.has("expected")) {
+        table.row("", expected(decision.path("expected")));
+      }
       if (decision.has("gain")) {
         table.row("", gain(decision.path("gain")));
       }
@@ -88,6 +97,29 @@ final class SessionViews {
 
   private static String zone(JsonNode name) {
     return name.asText().isEmpty() ? "none" : name.asText();
+  }
+
+  private static String data(JsonNode data) {
+    JsonNode lacking = data.path("lackingShare");
+    return "the server "
+        + (lacking.asDouble() > 0 ? "lacks " + percent(lacking) + " of" : "has all of")
+        + " the volume, and is the primary of "
+        + percent(data.path("primaryShare"));
+  }
+
+  private static String expected(JsonNode expected) {
+    JsonNode toCopy = expected.path("shareToCopy");
+    return "expected: demand on the busiest link falls from %s to %s of its speed, %s"
+        .formatted(
+            percent(expected.path("linkBefore")),
+            percent(expected.path("linkAfter")),
+            toCopy.asDouble() > 0
+                ? "after copying " + percent(toCopy) + " of the volume"
+                : "without copying");
+  }
+
+  private static String percent(JsonNode share) {
+    return Math.round(100 * share.asDouble()) + " %";
   }
 
   private static String gain(JsonNode gain) {
@@ -119,7 +151,7 @@ final class SessionViews {
   private static void numbers(TextTable table, JsonNode decision) {
     List<String> numbers = new ArrayList<>();
     for (var number : decision.path("numbers").properties()) {
-      if (!number.getKey().startsWith("before.") && !number.getKey().startsWith("after.")) {
+      if (!SHOWN_IN_WORDS.matcher(number.getKey()).matches()) {
         numbers.add("%s=%.3f".formatted(number.getKey(), number.getValue().asDouble()));
       }
     }

@@ -321,7 +321,7 @@ export const setLocality = {
   async open(name) {
     const volume = await getVolume(name);
     const { mode } = await get("/v1/balance");
-    const hint = "Local keeps a whole copy at its host's server. Auto does so after half an hour's use.";
+    const hint = "Local keeps a whole copy at its host's server. Auto does so once a single host uses it.";
     return {
       title: `Locality of ${name}`,
       fields: [choiceField("locality", "Locality", asChoices(["auto", "local", "striped"]), { value: volume.locality, hint })],

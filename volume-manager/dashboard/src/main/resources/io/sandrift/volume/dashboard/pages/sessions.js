@@ -22,6 +22,9 @@ export const sessionsPage = () => [
   ),
 ];
 
+const dataHere = ({ lackingShare, primaryShare }) =>
+  `The server ${lackingShare > 0 ? `lacks ${percent(lackingShare)}` : "has all"} of the volume, and is the primary of ${percent(primaryShare)}`;
+
 export function sessionPage(id) {
   const path = `/v1/sessions/${id}`;
   const session = read(path, ["sessions"]);
@@ -40,6 +43,7 @@ export function sessionPage(id) {
           Volume: volumeLink(session.volume),
           "Service class": session.serviceClass,
           "Served by": serverLink(session.server),
+          "Data here": session.data && dataHere(session.data),
           "Host's zone": session.zones && (session.zones.host || "none"),
           "Server's zone": session.zones && (session.zones.server || "none"),
           "Crossing zones": session.zones && `${percent(session.zones.crossingShare)} of the bytes read`,

@@ -4,6 +4,12 @@ import { micros, percent, rate } from "../ui/format.js";
 import { badge, disclosure, empty, facts, loading, moment, row, serverLink, small, stateBadge } from "../ui/widgets.js";
 import { sessionLink } from "./sessions.js";
 
+/** What a move off a full link was expected to gain. */
+function expectation({ linkBefore, linkAfter, shareToCopy }) {
+  const copying = shareToCopy > 0 ? `after copying ${percent(shareToCopy)} of the volume` : "without copying";
+  return row(small(`Expected: demand on the busiest link ${percent(linkBefore)} → ${percent(linkAfter)}, ${copying}`));
+}
+
 /** What the session got before and after its move. */
 function gained({ before, after, hurt }) {
   const change = (figure, format) => `${format(before[figure])} → ${format(after[figure])}`;
@@ -19,9 +25,9 @@ function gained({ before, after, hurt }) {
   );
 }
 
-export function describeDecision({ kind, session, client, volume, serviceClass, from, to, policy, by, reason, numbers, gain }) {
+export function describeDecision({ kind, session, client, volume, serviceClass, from, to, policy, by, reason, numbers, expected, gain }) {
   const inputs = Object.entries(numbers ?? {})
-    .filter(([name]) => !/^(before|after)\./.test(name))
+    .filter(([name]) => !/^(before\.|after\.|link\.(before|after)$|share\.toCopy$)/.test(name))
     .map(([name, value]) => [name, Number(value).toFixed(3)]);
   return [
     row(
@@ -30,6 +36,7 @@ export function describeDecision({ kind, session, client, volume, serviceClass, 
       from && from !== to && [serverLink(from), "→"],
       to ? serverLink(to) : "nobody",
     ),
+    expected && expectation(expected),
     gain && gained(gain),
     disclosure(reason, facts({ "Decided by": `${policy} at ${by}`, ...Object.fromEntries(inputs) })),
   ];
