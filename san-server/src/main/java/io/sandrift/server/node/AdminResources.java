@@ -460,7 +460,8 @@ final class AdminResources {
             volume ->
                 disks.troubles(
                     catalogCache.map(volume.lineage()).map(PackedMap::servers).orElse(List.of())),
-            jobs.history().alerts()::open));
+            jobs.history().alerts()::open,
+            balancer::outlook));
   }
 
   private List<AdminResource> servers() {

@@ -123,7 +123,8 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             view,
             volumes.catalogCache()::holders,
             storage.zookeeper().getZookeeperClient()::isConnected,
-            peers.links().stretch()::laggingServers);
+            peers.links().stretch()::laggingServers,
+            data.load());
     return new NodeBalance(
         agent,
         parts.add(new DataBalancer(storage.self(), known, table, plans, peers.calls(), clock)));
