@@ -10,7 +10,6 @@ import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +62,7 @@ final class SessionArrivals {
     @Nullable Assignment why = locator.take(identity.id());
     served.add(new ServedSessions.Served(session, target, why));
     lists.changed();
-    if (isHost(identity.initiatorName())
+    if (!AttachmentName.isOwnClient(identity.initiatorName())
         && allocator.policy(target.service()) instanceof BalancingPolicy) {
       onHost.arrived(target.name(), isOnThisMachine(session));
     }
@@ -117,14 +116,6 @@ final class SessionArrivals {
           new SessionMove(move.who().session(), from, arrivedAt, "", Map.of()),
           true);
     }
-  }
-
-  /**
-   * Sandrift's own client is no host: it fills or reads a volume for hosts that may be anywhere.
-   */
-  private static boolean isHost(String initiator) {
-    return !initiator.startsWith(VolumeName.TARGET_PREFIX)
-        || AttachmentName.idOf(initiator).isPresent();
   }
 
   private boolean isOnThisMachine(Session session) {

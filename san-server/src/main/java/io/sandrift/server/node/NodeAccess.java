@@ -16,6 +16,7 @@ import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.iscsi.TargetGuard;
 import io.sandrift.server.iscsi.access.AccessDefaults;
 import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.qos.Qos;
@@ -104,7 +105,9 @@ record NodeAccess(
     ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
     qos.findCopyingBy(
         (volume, initiator) ->
-            imports.cached(volume).isPresent() || access.isPass(volume, initiator));
+            AttachmentName.isOwnClient(initiator)
+                || imports.cached(volume).isPresent()
+                || access.isPass(volume, initiator));
     return new NodeAccess(
         authentication,
         AccessDefaults.of(settings.get(ServerSettings.ACCESS_OPEN), authentication, secret),

@@ -53,7 +53,12 @@ class EmptyVolumeLocalizerTest {
   private final PlannerMoves plans =
       new PlannerMoves() {
         @Override
-        public OptionalLong runForPlanner(Plan plan) {
+        public List<PlanRecord> history() {
+          return List.of();
+        }
+
+        @Override
+        public OptionalLong runForPlanner(Plan plan, long bytesPerSecond) {
           beforePlan.run();
           planned.add(plan.moves().get(0).volumeId());
           // The primary roles aren't requested then, which this fixture couldn't hand over.

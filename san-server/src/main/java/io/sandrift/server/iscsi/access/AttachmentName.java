@@ -34,6 +34,13 @@ public final class AttachmentName {
         : Optional.empty();
   }
 
+  /**
+   * Sandrift's own client is no host: it fills or reads a volume for hosts that may be anywhere.
+   */
+  public static boolean isOwnClient(String name) {
+    return name.startsWith(VolumeName.TARGET_PREFIX) && idOf(name).isEmpty();
+  }
+
   public static boolean isReadOnly(String name) {
     return name.startsWith(PREFIX) && name.startsWith(".ro.", PREFIX.length() + ID_DIGITS);
   }
