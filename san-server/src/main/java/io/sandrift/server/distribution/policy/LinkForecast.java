@@ -21,15 +21,16 @@ import org.jspecify.annotations.Nullable;
  * as its data arrive. An instance serves one search.
  *
  * <p>A full link hides how much more its sessions want, so all full links look alike. But the more
- * crowded one is, the longer its commands wait. The forecast therefore gives the sessions that use
- * a full link the rates that they would have if all of them waited equally long.
+ * crowded one is, the longer its commands wait. So a session that waits longer for a full link than
+ * the average counts with the rate that it would have at the average wait. One that waits less keeps
+ * its rate, since its host may work at a fixed rate.
  */
 final class LinkForecast {
 
   /** The sessions' traffic may differ from a link's by this share, for headers and noise. */
   private static final double UNEXPLAINED = 0.3;
 
-  /** A session's demand is within this factor of its rate, since it may also wait for a disk. */
+  /** A session's demand is at most this many times its rate, since it may also wait for a disk. */
   private static final double MAX_STRETCH = 4;
 
   /**
@@ -101,13 +102,13 @@ final class LinkForecast {
     expected.replaceAll(
         (server, rest) -> new Traffic(Math.max(0, rest.received()), Math.max(0, rest.sent())));
 
-    withEqualWaits(measured)
+    withHiddenDemand(measured)
         .forEach(each -> demands.merge(each.session.session(), each, LinkForecast::newer));
     moved.forEach((session, to) -> demands.computeIfPresent(session, (same, its) -> its.at(to)));
     demands.values().forEach(each -> add(each.settledCost(), 1));
   }
 
-  private List<Demand> withEqualWaits(List<Demand> measured) {
+  private List<Demand> withHiddenDemand(List<Demand> measured) {
     List<Demand> all = new ArrayList<>();
     List<Demand> waiting = new ArrayList<>();
     measured.forEach(each -> (usesAFullLink(each) ? waiting : all).add(each));
@@ -116,7 +117,7 @@ final class LinkForecast {
             / waiting.stream().mapToDouble(Demand::bytes).sum();
     for (Demand each : waiting) {
       double stretch = meanLatency > 0 ? each.latency() / meanLatency : 1;
-      double bounded = Math.max(1 / MAX_STRETCH, Math.min(MAX_STRETCH, stretch));
+      double bounded = Math.max(1, Math.min(MAX_STRETCH, stretch));
       all.add(new Demand(each.session, each.server, each.traffic.times(bounded)));
     }
     return all;
