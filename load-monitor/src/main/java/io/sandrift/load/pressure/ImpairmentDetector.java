@@ -133,8 +133,10 @@ public final class ImpairmentDetector {
       return false;
     }
     // A server also works for the sessions of others, so its link may carry more than theirs.
+    // Unless its speed is known, a little more may be just what fills it.
+    double sameTraffic = link != null && link.isSpeedSet() ? SAME_WORK : NEARLY;
     if (cause == Bottleneck.PEERS
-        && typical.peerBytesPerSecond() < SAME_WORK * TypicalServer.peerBytesPerSecond(own)) {
+        && typical.peerBytesPerSecond() < sameTraffic * TypicalServer.peerBytesPerSecond(own)) {
       return false;
     }
     if (cause == Bottleneck.LINK) {
