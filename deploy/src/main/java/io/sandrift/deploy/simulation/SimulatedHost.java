@@ -37,6 +37,9 @@ final class SimulatedHost {
   /** The bytes per second that it wants; infinite if it works as fast as it can. */
   double demand;
 
+  /** What the planner says would follow its session. */
+  Following following;
+
   private final SimulatedNetwork network;
   private final List<List<ServerId>> partitions = new ArrayList<>();
   private ServerId server;
@@ -60,6 +63,7 @@ final class SimulatedHost {
     this.volume = new VolumeName("v" + number);
     this.lineage = new VolumeId(new UUID(0, number));
     this.locality = scenario.locality();
+    this.following = locality == Locality.STRIPED ? Following.PRIMARIES : Following.COPIES;
     this.readShare = scenario.readShare(number);
     this.network = network;
     this.server = server;
@@ -109,10 +113,6 @@ final class SimulatedHost {
     return locality == Locality.STRIPED
         ? null
         : HomeServer.of(primaryCounts(), PARTITIONS).orElse(null);
-  }
-
-  Following following() {
-    return locality == Locality.STRIPED ? Following.PRIMARIES : Following.COPIES;
   }
 
   void moveTo(ServerId other, Instant now) {

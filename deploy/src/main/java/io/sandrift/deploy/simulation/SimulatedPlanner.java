@@ -1,7 +1,11 @@
 package io.sandrift.deploy.simulation;
 
 import io.sandrift.deploy.simulation.SimulatedNetwork.Flow;
+import io.sandrift.load.link.Link;
 import io.sandrift.load.link.Traffic;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.volume.balance.CopyBatch;
+import io.sandrift.volume.balance.LocalityOutlook;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.volume.balance.BalanceMode;
@@ -21,7 +25,10 @@ import io.sandrift.volume.balance.ServerReport.VolumeLoad;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.stream.Collectors;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,7 +49,10 @@ final class SimulatedPlanner {
   private static final double DISK_ACCESSES_PER_SECOND = 1e6;
   private static final int CAPACITY_OVER_DATA = 50;
 
-  private static final double COPY_BYTES_IN_FLIGHT = 1 << 20;
+  /** A copy yields to the hosts, unless the planner has set its rate. */
+  private static final double COPY_BYTES_IN_FLIGHT = 256 << 10;
+
+  private static final double STEADY_COPY_BYTES_IN_FLIGHT = 4 << 20;
   private static final double PROBE_BYTES_IN_FLIGHT = 128 << 10;
 
   /** A server reports the peers that answer this late, and this many times later than most. */
@@ -82,12 +92,18 @@ final class SimulatedPlanner {
   private final Map<ServerId, PlannerInput.Site> sites = new LinkedHashMap<>();
   private final Map<ServerId, Flow> probes = new LinkedHashMap<>();
   private final Map<ServerId, Probed> probed = new HashMap<>();
-  private final List<Copy> copies = new ArrayList<>();
+
+  /** The copies that each primary has to send, one after another. */
+  private final Map<ServerId, Deque<Copy>> senders = new LinkedHashMap<>();
+
   private DataPlanner.Outcome outcome =
       new DataPlanner.Outcome(BalanceState.EMPTY, Set.of(), List.of(), List.of(), false);
 
   /** The moves that the servers haven't been told of yet. */
   private List<ReplicaMove> ordered = List.of();
+
+  /** At which a primary sends their copies, in bytes per second; 0 if there is no limit. */
+  private long orderedRate;
 
   private int handovers;
   private long copiedBytes;
@@ -127,16 +143,10 @@ final class SimulatedPlanner {
 
   /** The probes and copies that use the links now. */
   List<Flow> flows() {
-    return Stream.concat(probes.values().stream(), running().stream().map(copy -> copy.flow))
+    return Stream.concat(probes.values().stream(), senders.values().stream().map(queue -> queue.getFirst().flow))
         .toList();
   }
 
-  /** A server receives one copy at a time. */
-  private List<Copy> running() {
-    Map<ServerId, Copy> first = new LinkedHashMap<>();
-    copies.forEach(copy -> first.putIfAbsent(copy.move.to().server(), copy));
-    return List.copyOf(first.values());
-  }
 
   /** Called after each second in which the network has carried the {@link #flows}. */
   void step(SystemLoad view, Instant now, Duration uptime) {
@@ -144,13 +154,21 @@ final class SimulatedPlanner {
       probed.put(server, new Probed(network.link(server).traffic().busier(), uptime));
     }
     probes.clear();
-    running().forEach(copy -> advance(copy, uptime));
+    senders.values().forEach(queue -> send(queue, uptime));
+    senders.values().removeIf(Deque::isEmpty);
     if (uptime.toSeconds() % DataPlanner.INTERVAL.toSeconds() == 0) {
-      PlannerInput survey = survey(uptime);
+      PlannerInput survey = survey(view, uptime);
       outcome.tests().stream().filter(part -> !part.namesADisk()).forEach(this::probe);
       ordered.forEach(move -> begin(move, uptime));
       outcome = planner.plan(BalanceMode.FULL, outcome.state(), survey, now, uptime);
       ordered = outcome.shifts();
+      orderedRate = CopyBatch.rateOf(ordered, survey.links());
+      for (SimulatedHost host : hosts) {
+        LocalityOutlook outlook = planner.outlooks().get(host.lineage);
+        if (outlook != null) {
+          host.following = outlook.following();
+        }
+      }
     }
   }
 
@@ -162,24 +180,32 @@ final class SimulatedPlanner {
       handovers++;
       changedAt = uptime;
     } else {
+      ServerId primary = host.holders(partition).get(0);
       Flow flow =
           new Flow(COPY_BYTES_IN_FLIGHT)
-              .crossing(network.link(host.holders(partition).get(0)), new Traffic(0, 1))
+              .crossing(network.link(primary), new Traffic(0, 1))
               .crossing(network.link(move.to().server()), new Traffic(1, 0));
-      copies.add(new Copy(move, flow));
+      if (orderedRate > 0) {
+        flow.maxRate = (double) orderedRate;
+        flow.bytesInFlight = STEADY_COPY_BYTES_IN_FLIGHT;
+      }
+      senders.computeIfAbsent(primary, first -> new ArrayDeque<>()).add(new Copy(move, flow));
     }
   }
 
-  private void advance(Copy copy, Duration uptime) {
-    double bytes = Math.min(copy.bytesLeft, copy.flow.rate);
-    copy.bytesLeft -= bytes;
-    copiedBytes += Math.round(bytes);
-    changedAt = uptime;
-    if (copy.bytesLeft <= 0) {
-      ReplicaMove move = copy.move;
+  private void send(Deque<Copy> queue, Duration uptime) {
+    double bytes = queue.getFirst().flow.rate;
+    while (!queue.isEmpty() && bytes >= queue.getFirst().bytesLeft) {
+      Copy done = queue.removeFirst();
+      bytes -= done.bytesLeft;
+      ReplicaMove move = done.move;
       hostOf(move).replaceCopy(move.copy().partition(), move.from().server(), move.to().server());
-      copies.remove(copy);
+      copiedBytes += move.copy().bytes();
     }
+    if (!queue.isEmpty()) {
+      queue.getFirst().bytesLeft -= bytes;
+    }
+    changedAt = uptime;
   }
 
   /** The peer that answers soonest sends the probe's data back. */
@@ -201,11 +227,13 @@ final class SimulatedPlanner {
     return hosts.get((int) move.copy().lineage().value().getLeastSignificantBits());
   }
 
-  private PlannerInput survey(Duration uptime) {
+  private PlannerInput survey(SystemLoad view, Duration uptime) {
+    List<ReplicaMove> moving = senders.values().stream().flatMap(Deque::stream).map(copy -> copy.move).toList();
+    Set<BalanceState.Copy> unsettled = moving.stream().map(move -> new BalanceState.Copy(move.copy().lineage(), move.copy().partition())).collect(Collectors.toSet());
     Map<ServerId, Disk> disks = new HashMap<>();
     Map<ServerId, List<VolumeLoad>> volumes = new HashMap<>();
     for (SimulatedHost host : hosts) {
-      addCopies(host, disks);
+      addCopies(host, unsettled, disks);
       if (host.flow().rate > 0) {
         volumes.computeIfAbsent(host.server(), first -> new ArrayList<>()).add(load(host));
       }
@@ -227,14 +255,20 @@ final class SimulatedPlanner {
                   : new Speed(last.rate, (double) uptime.minus(last.at).toSeconds()),
               volumes.getOrDefault(server, List.of()),
               false,
-              planner.wantedLineage()));
+              null));
     }
-    List<ReplicaMove> moving = copies.stream().map(copy -> copy.move).toList();
+    Map<ServerId, Link> links = new HashMap<>();
+    for (ServerLoad server : view.alive()) {
+      Link link = server.link();
+      if (link != null) {
+        links.put(server.server(), link);
+      }
+    }
     return new PlannerInput(
-        reports, sites, Set.of(), !moving.isEmpty() || !ordered.isEmpty(), moving);
+        reports, sites, Set.of(), !moving.isEmpty() || !ordered.isEmpty(), moving, links, Set.of());
   }
 
-  private void addCopies(SimulatedHost host, Map<ServerId, Disk> disks) {
+  private void addCopies(SimulatedHost host, Set<BalanceState.Copy> unsettled, Map<ServerId, Disk> disks) {
     double accesses = host.flow().rate / SimulatedHost.COMMAND_BYTES / SimulatedHost.PARTITIONS;
     for (int partition = 0; partition < SimulatedHost.PARTITIONS; partition++) {
       List<ServerId> holders = host.holders(partition);
@@ -255,18 +289,12 @@ final class SimulatedPlanner {
                   reads,
                   writes,
                   holders,
-                  !isBeingCopied(host, partition),
+                  !unsettled.contains(new BalanceState.Copy(host.lineage, partition)),
                   "",
                   partitionBytes));
         }
       }
     }
-  }
-
-  private boolean isBeingCopied(SimulatedHost host, int partition) {
-    return copies.stream()
-        .map(copy -> copy.move.copy())
-        .anyMatch(its -> its.partition() == partition && its.lineage().equals(host.lineage));
   }
 
   private DiskLoad load(ServerId server, Disk disk) {
@@ -295,6 +323,8 @@ final class SimulatedPlanner {
         0,
         iops,
         iops * host.flow().latencySeconds,
+        iops * SimulatedHost.COMMAND_BYTES * host.readShare,
+        iops * SimulatedHost.COMMAND_BYTES * (1 - host.readShare),
         Mount.at(host.server(), 1, host.locality, partitions, null));
   }
 

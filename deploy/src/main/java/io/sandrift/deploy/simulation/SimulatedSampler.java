@@ -163,7 +163,7 @@ final class SimulatedSampler {
                 its.bytes * host.readShare,
                 its.bytes * (1 - host.readShare),
                 host.spread().shortened(link.server, LISTED_HOLDERS),
-                host.following())
+                host.following)
             : null);
   }
 
