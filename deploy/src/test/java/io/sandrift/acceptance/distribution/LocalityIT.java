@@ -9,6 +9,7 @@ import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,9 @@ class LocalityIT {
   void aStripedVolumeGathersAtItsSessionOnceItIsLocal() throws Exception {
     try (VerifiedLoad load = use("far", "striped")) {
       awaitForwarding("far", true);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> locality("far").path("obstacle").asText().equals("striped"));
 
       cluster.sandrift("volume", "set", "far", "--locality", "local");
 
@@ -66,7 +70,31 @@ class LocalityIT {
     }
   }
 
+  @Test
+  void aDefaultVolumeFollowsItsHostButNotSandriftsOwnClient() throws Exception {
+    try (VerifiedLoad copying = use("copied", "auto", InitiatorOptions.DEFAULT);
+        VerifiedLoad load = use("used", "auto")) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> locality("used").path("bytesToCopy").asLong(-1) == 0);
+
+      assertThat(locality("used").has("homeServer")).isTrue();
+      assertThat(locality("copied").has("homeServer")).isFalse();
+      load.verify();
+      copying.verify();
+    }
+  }
+
   private static VerifiedLoad use(String name, String locality) throws Exception {
+    return use(
+        name,
+        locality,
+        InitiatorOptions.DEFAULT.withInitiatorName(
+            new IscsiName("iqn.2026-11.org.example:" + name)));
+  }
+
+  private static VerifiedLoad use(String name, String locality, InitiatorOptions options)
+      throws Exception {
     cluster.createVolume(
         name,
         Map.of(
@@ -80,7 +108,7 @@ class LocalityIT {
             locality,
             "cacheMode",
             "write-back"));
-    Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+    Initiator initiator = new Initiator(options);
     return VerifiedLoad.mixed(
         initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(name))), BYTES);
   }

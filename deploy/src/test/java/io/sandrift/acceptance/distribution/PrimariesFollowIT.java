@@ -9,6 +9,7 @@ import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -45,6 +46,7 @@ class PrimariesFollowIT {
       // A policy that weighs load could move the session.
       cluster.sandrift("policy", "set", "default", "round-robin");
       cluster.createVolume("db", BYTES);
+      cluster.sandrift("volume", "set", "db", "--locality", "striped");
       cluster.awaitWhole("db");
       List<PartitionState> before = partitions(cluster);
       // A server of the east that must read some partition from the west.
@@ -57,7 +59,10 @@ class PrimariesFollowIT {
               .findFirst()
               .orElseThrow();
 
-      Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+      Initiator initiator =
+          new Initiator(
+              InitiatorOptions.DEFAULT.withInitiatorName(
+                  new IscsiName("iqn.2026-11.org.example:host")));
       try (VerifiedLoad load =
           VerifiedLoad.mixed(
                   initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url("db"))), BYTES)

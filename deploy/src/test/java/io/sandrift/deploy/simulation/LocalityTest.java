@@ -3,13 +3,21 @@ package io.sandrift.deploy.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
+import io.sandrift.load.link.Following;
+import io.sandrift.load.link.Link;
+import io.sandrift.load.link.Traffic;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.CopyBatch;
+import io.sandrift.volume.balance.LocalityOutlook;
+import io.sandrift.volume.balance.LocalityOutlook.Obstacle;
 import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.placement.HomeServer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +28,7 @@ class LocalityTest {
   private static final double SPEED = 1000;
   private static final long CAPACITY = 32L << 30;
   private static final long SMALL = CAPACITY / 200;
+  private static final double LINK = 10e6;
   private static final int PARTITIONS = 24;
   private static final int MINUTE = 60;
   private static final ServerId A = new ServerId("s0");
@@ -38,34 +47,102 @@ class LocalityTest {
   }
 
   @Test
-  void anAutoVolumeGathersOnlyAfterHalfAnHour() {
-    ModelVolume volume = volume(Locality.AUTO, SMALL);
-    cluster.run(29 * MINUTE);
+  void theRolesOfTwelveVolumesFollowWithinTenSeconds() {
+    cluster = cluster(BalanceMode.ROLES, "ssd");
+    List<ModelVolume> volumes = Stream.generate(() -> volume(Locality.AUTO, 0)).limit(12).toList();
+    volumes.forEach(volume -> volume.demand = 10);
+    cluster.run(4);
     assertThat(cluster.shifts).isEmpty();
-    cluster.run(4 * MINUTE);
-    assertThat(homeOf(volume)).contains(A);
+    cluster.run(6);
+    assertThat(volumes).allMatch(volume -> ledBy(A, volume) == PARTITIONS / 2);
   }
 
   @Test
-  void sharedStripedAndNearlyIdleVolumesStay() {
+  void rolesDoNotWaitForAnotherVolumesCopies() {
+    ModelVolume large = volume(Locality.LOCAL, CAPACITY / 40);
+    cluster.run(10);
+    ModelVolume late = volume(Locality.AUTO, 0);
+    late.sessions = List.of(B);
+    cluster.run(6);
+    assertThat(large.partitions).anyMatch(ModelPartition::isMoving);
+    assertThat(ledBy(B, late)).isEqualTo(PARTITIONS / 2);
+  }
+
+  @Test
+  void nearlyEmptyVolumesOfIdleHostsGatherWithinHalfAMinute() {
+    List<ModelVolume> volumes =
+        Stream.generate(() -> volume(Locality.AUTO, 1 << 20)).limit(8).toList();
+    volumes.forEach(volume -> volume.demand = 1e-6);
+    cluster.run(30);
+    assertThat(volumes).allMatch(volume -> ledBy(A, volume) == PARTITIONS);
+  }
+
+  @Test
+  void aVolumeIsCopiedOnlyOnceItsHostRepaysThat() {
+    ModelVolume volume = volume(Locality.AUTO, SMALL);
+    volume.demand = 0.1;
+    cluster.run(20 * MINUTE);
+    assertThat(copies()).isEmpty();
+    assertThat(cluster.outlook(volume))
+        .isEqualTo(
+            new LocalityOutlook(SMALL * PARTITIONS / 2, Obstacle.NOT_REPAID, Following.PRIMARIES));
+
+    volume.demand = 100;
+    cluster.run(2 * MINUTE);
+    assertThat(cluster.outlook(volume)).isEqualTo(new LocalityOutlook(0L, null, Following.COPIES));
+  }
+
+  @Test
+  void aShortBurstCopiesOnlyAPartOfAVolume() {
+    ModelVolume volume = volume(Locality.AUTO, CAPACITY / 40);
+    volume.demand = 5;
+    cluster.run(10);
+    volume.demand = 0.01;
+    cluster.run(20 * MINUTE);
+    assertThat(copies()).hasSizeBetween(1, 4);
+  }
+
+  @Test
+  void sharedAndStripedVolumesStay() {
     volume(Locality.LOCAL, SMALL).sessions = List.of(A, B);
     volume(Locality.STRIPED, SMALL);
     volume(Locality.SHARED, SMALL);
-    volume(Locality.AUTO, SMALL).demand = 5;
     assertNothingMoves();
   }
 
   @Test
-  void aVolumeThatIsTooLargeStays() {
-    volume(Locality.LOCAL, CAPACITY / 16);
-    assertNothingMoves();
+  void aFullVolumeOfHalfTheFreeSpaceGetsAHomeAndKeepsIt() {
+    for (int s = 4; s < 8; s++) {
+      cluster.addDisk(cluster.addServer(20 * SPEED), "ssd", SPEED, 2 * CAPACITY);
+    }
+    ModelVolume volume = cluster.addVolume(2, Mix.ALL_KINDS, 100);
+    volume.locality = Locality.AUTO;
+    volume.sessions = List.of(A);
+    for (int p = 0; p < 32; p++) {
+      int s = p % 8;
+      cluster.addPartition(
+          volume,
+          CAPACITY / 36,
+          Stream.of(s, (s + 1) % 8)
+              .map(each -> cluster.server(new ServerId("s" + each)).disks)
+              .map(disks -> disks.get(volume.partitions.size() / 8 % disks.size()))
+              .toList());
+    }
+    cluster.run(30 * MINUTE);
+    assertThat(ledBy(A, volume)).isEqualTo(32);
   }
 
   @Test
-  void aThinVolumeThatCouldNotGrowThereStays() {
+  void aVolumeThatWouldFillItsServerOverSeventyPercentIsNotCopied() {
+    ModelVolume volume = volume(Locality.LOCAL, CAPACITY / 16);
+    assertNothingIsCopied(volume, Obstacle.NO_SPACE);
+  }
+
+  @Test
+  void aThinVolumeThatCouldNotGrowThereIsNotCopied() {
     ModelVolume volume = volume(Locality.LOCAL, 0);
     volume.sizeBytes = CAPACITY;
-    assertNothingMoves();
+    assertNothingIsCopied(volume, Obstacle.NO_SPACE);
   }
 
   @Test
@@ -82,10 +159,66 @@ class LocalityTest {
   }
 
   @Test
-  void theModeRolesKeepsAPlacement() {
+  void theModeRolesCopiesNothing() {
     cluster = cluster(BalanceMode.ROLES, "ssd");
-    volume(Locality.LOCAL, SMALL);
+    assertNothingIsCopied(volume(Locality.LOCAL, SMALL), Obstacle.MODE);
+  }
+
+  @Test
+  void rolesOnHardDisksFollowForAFullLink() {
+    cluster = cluster(BalanceMode.FULL, "hdd");
+    fill(B, new Traffic(LINK, LINK));
+    ModelVolume volume = volume(Locality.AUTO, SMALL);
+    assertNothingIsCopied(volume, Obstacle.HARD_DISKS);
+    assertThat(ledBy(A, volume)).isEqualTo(PARTITIONS / 2);
+    assertThat(cluster.outlook(volume).following()).isEqualTo(Following.PRIMARIES);
+  }
+
+  @Test
+  void aStripedVolumesRolesComeToASessionWhoseLinkReceivesTooMuch() {
+    fill(A, new Traffic(LINK, LINK / 2));
+    ModelVolume volume = volume(Locality.STRIPED, SMALL);
+    assertNothingIsCopied(volume, Obstacle.STRIPED);
+    assertThat(ledBy(A, volume)).isEqualTo(PARTITIONS / 2);
+    assertThat(cluster.shifts).allMatch(shift -> shift.to().server().equals(A));
+  }
+
+  @Test
+  void aStripedVolumesRolesLeaveALinkThatSendsTooMuchOnlyOnce() {
+    fill(B, new Traffic(LINK / 2, LINK));
+    ModelVolume volume = volume(Locality.STRIPED, SMALL);
+    cluster.run(10);
+    assertThat(ledBy(B, volume)).isZero();
+
+    cluster.shifts.clear();
+    fill(new ServerId("s2"), new Traffic(LINK / 2, LINK));
+    cluster.run(5 * MINUTE);
+    assertThat(ledBy(B, volume)).isZero();
+  }
+
+  @Test
+  void aStripedVolumeStaysIfNoHandoverLowersTheFullDirection() {
+    fill(B, new Traffic(LINK, LINK / 2));
+    volume(Locality.STRIPED, SMALL);
     assertNothingMoves();
+  }
+
+  @Test
+  void aStripedVolumeThatAnAdministratorHasLaidOutStaysOnAFullLink() {
+    fill(A, new Traffic(LINK, LINK / 2));
+    ModelVolume volume = volume(Locality.STRIPED, SMALL);
+    cluster.plannedByHand.add(volume.id);
+    assertNothingMoves();
+    assertThat(cluster.outlook(volume).following()).isEqualTo(Following.NOTHING);
+  }
+
+  @Test
+  void copiesGetAFifthOfAFullLinkInShortBatches() {
+    fill(B, new Traffic(LINK, LINK));
+    volume(Locality.AUTO, 16 << 20);
+    cluster.run(6);
+    assertThat(CopyBatch.rateOf(copies(), cluster.links)).isEqualTo((long) LINK / 5);
+    assertThat(copies()).filteredOn(copy -> copy.from().server().equals(B)).hasSize(3);
   }
 
   @Test
@@ -104,31 +237,53 @@ class LocalityTest {
   }
 
   @Test
-  @Tag("long")
-  void dataFollowASessionThatKeepsMovingOnlyOnce() {
+  void aHostThatAlternatesEveryMinuteSoonMovesNothingMore() {
     ModelVolume volume = volume(Locality.AUTO, SMALL);
-    for (ServerId server : List.of(A, B, A, B)) {
-      volume.sessions = List.of(server);
-      cluster.run(40 * MINUTE);
-    }
-    assertThat(cluster.shifts).isNotEmpty().allMatch(shift -> shift.to().server().equals(A));
+    alternate(volume, 8, MINUTE);
+    cluster.shifts.clear();
+    alternate(volume, 20, MINUTE);
+    assertThat(cluster.shifts).isEmpty();
+    assertThat(cluster.outlook(volume).following()).isEqualTo(Following.NOTHING);
   }
 
   @Test
-  void dataLeaveTheirHomeServerOnlyAfterALongStayElsewhere() {
+  @Tag("long")
+  void aHostThatAlternatesEveryHourHasItsVolumeCopiedThreeTimesADay() {
+    ModelVolume volume = volume(Locality.AUTO, SMALL);
+    alternate(volume, 12, 60 * MINUTE);
+    assertThat(copies()).hasSize(3 * PARTITIONS);
+    assertThat(cluster.outlook(volume).obstacle()).isEqualTo(Obstacle.DAILY_LIMIT);
+  }
+
+  @Test
+  void dataFollowAMovedSessionAndTheOtherCopiesStayStriped() {
     ModelVolume volume = gathered(SMALL);
-    cluster.replaceMaster();
     volume.sessions = List.of(B);
-    cluster.run(29 * MINUTE);
-    assertThat(homeOf(volume)).contains(A);
+    cluster.run(2 * MINUTE);
+    assertThat(ledBy(B, volume)).isEqualTo(PARTITIONS);
+    assertThat(
+            volume.entries().stream()
+                .collect(Collectors.groupingBy(entry -> entry.replicas().get(1)))
+                .values())
+        .hasSize(3)
+        .allMatch(its -> its.size() <= PARTITIONS / 2);
+  }
+
+  @Test
+  void aSessionMayReturnToAHomeServerThatHasRestarted() {
+    ModelVolume volume = gathered(SMALL);
+    cluster.shifts.clear();
+    cluster.server(A).runs = false;
+    volume.sessions = List.of(B);
+    cluster.run(20);
+    cluster.server(A).runs = true;
     cluster.run(5 * MINUTE);
-    assertThat(homeOf(volume)).contains(B);
+    assertThat(cluster.shifts).isEmpty();
   }
 
   @Test
   void aVolumeThatBecomesSharedIsStripedAgain() {
     ModelVolume volume = gathered(SMALL);
-    cluster.replaceMaster();
     volume.sessions = List.of(A, B);
     cluster.run(35 * MINUTE);
     assertThat(HomeServer.primaryCounts(volume.entries()).values())
@@ -191,15 +346,6 @@ class LocalityTest {
   }
 
   @Test
-  void primariesThatAreMovedAwayEarlyInAStayAreNotGathered() {
-    ModelVolume volume = volume(Locality.AUTO, SMALL);
-    cluster.run(5 * MINUTE);
-    ModelPartition first = volume.partitions.get(0);
-    first.prefer(first.entry.replicas().get(1));
-    assertNothingMoves();
-  }
-
-  @Test
   void weightsDoNotPreventStriping() {
     cluster.server(B).weight = 2;
     assertThat(homeOf(cloned())).isEmpty();
@@ -214,12 +360,12 @@ class LocalityTest {
 
   @Test
   @Tag("long")
-  void aVolumeThatCannotGatherIsTriedEverMoreRarely() {
+  void aVolumeThatCannotGatherIsTriedOnlyEveryTenMinutes() {
     volume(Locality.LOCAL, CAPACITY / 16);
     cluster.run(120 * MINUTE);
     int before = cluster.lineagesListed;
     cluster.run(120 * MINUTE);
-    assertThat(cluster.lineagesListed - before).isOne();
+    assertThat(cluster.lineagesListed - before).isBetween(11, 13);
   }
 
   @Test
@@ -239,6 +385,34 @@ class LocalityTest {
     volume.demand = 1;
     cluster.run(24 * MINUTE);
     return volume;
+  }
+
+  private void alternate(ModelVolume volume, int stays, int seconds) {
+    for (int i = 0; i < stays; i++) {
+      volume.sessions = List.of(i % 2 == 0 ? A : B);
+      cluster.run(seconds);
+    }
+  }
+
+  /** Reports this server's link as full, and the others as idle. */
+  private void fill(ServerId full, Traffic traffic) {
+    cluster.disks.forEach(
+        disk -> cluster.links.put(disk.server.id, new Link(Traffic.NONE, LINK, true, true, false)));
+    cluster.links.put(full, new Link(traffic, LINK, true, true, true));
+  }
+
+  private List<ReplicaMove> copies() {
+    return cluster.shifts.stream().filter(ReplicaMove::changesServer).toList();
+  }
+
+  private static long ledBy(ServerId server, ModelVolume volume) {
+    return HomeServer.primaryCounts(volume.entries()).getOrDefault(server, 0);
+  }
+
+  private void assertNothingIsCopied(ModelVolume volume, Obstacle reason) {
+    cluster.run(5 * MINUTE);
+    assertThat(copies()).isEmpty();
+    assertThat(cluster.outlook(volume).obstacle()).isEqualTo(reason);
   }
 
   private void assertNothingMoves() {

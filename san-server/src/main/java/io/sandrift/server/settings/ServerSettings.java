@@ -440,7 +440,7 @@ public final class ServerSettings {
           "volume.locality",
           SettingType.choice("-", "auto", "local", "striped"),
           "auto",
-          "Default locality of a new volume; auto keeps a whole copy at its host's server after half an hour's use.");
+          "Default locality of a new volume; auto keeps a whole copy at its host's server if it has only one host.");
 
   public static final Setting<String> VOLUME_COMPRESSION =
       declare(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.link.Following;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.MemoryPeers;
 import io.sandrift.server.disks.DiskList;
@@ -190,6 +192,21 @@ class BalanceAgentTest {
     server.place(db, 0, List.of(A, B), List.of(A, B));
     order(lead);
     assertThat(placed).containsExactly(List.of(B, A));
+  }
+
+  @Test
+  void noRoleIsHandedOverWhileACopyOfItsPartitionMoves() {
+    List<ServerId> moving = List.of(A, B, new ServerId("c"), new ServerId("d"));
+    server.place(db, 0, moving, moving);
+    order(OneServer.shift(db, 0, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.LEAD));
+    assertThat(placed).isEmpty();
+  }
+
+  @Test
+  void nothingFollowsASessionUnderAMasterOfRelease08() throws Exception {
+    String json = "{\"tests\": [], \"shifts\": [], \"limits\": []}";
+    PlannerOrders orders = Json.MAPPER.readValue(json, PlannerOrders.class);
+    assertThat(orders.following(db)).isEqualTo(Following.NOTHING);
   }
 
   @Test

@@ -8,11 +8,11 @@ import java.util.Locale;
  * server</i>, or are spread over several servers.
  */
 public enum Locality {
-  /** Striped at first, and local once a single session has used the volume for a long time. */
+  /** Striped at first, and local once the traffic of a single session repays the copying. */
   AUTO,
   /** Local from the start. */
   LOCAL,
-  /** Placed over the servers, and never moved for the sake of locality. */
+  /** Placed over the servers, and never copied for the sake of locality. */
   STRIPED,
   /**
    * Not a user's choice: a home server was asked for, but linked clones or several paths share the

@@ -104,7 +104,9 @@ final class PlannerHarness {
               sites,
               Set.of(),
               !inFlight.isEmpty(),
-              List.copyOf(inFlight));
+              List.copyOf(inFlight),
+              Map.of(),
+              Set.of());
       DataPlanner.Outcome outcome =
           planner.plan(BalanceMode.FULL, state, survey, Instant.EPOCH, Duration.ofSeconds(second));
       state = outcome.state();

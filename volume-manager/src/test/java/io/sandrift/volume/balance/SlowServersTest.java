@@ -2,6 +2,8 @@ package io.sandrift.volume.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.link.Link;
+import io.sandrift.load.link.Traffic;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.ServerReport.LatePeer;
@@ -25,6 +27,7 @@ class SlowServersTest {
       List.of(new ServerReport.VolumeLoad("db", VolumeId.random(), 0, 100, 4));
 
   private final Map<ServerId, Integer> testedAt = new HashMap<>();
+  private final Map<ServerId, Link> links = new HashMap<>();
   private boolean isCDisturbed;
   private int probesDisturbedUntil;
 
@@ -38,6 +41,23 @@ class SlowServersTest {
   @Test
   void aServerWhoseLinkIsOnlyFullIsNotSlow() {
     assertThat(slowAfterAMinute(Set.of("a", "b"), 95e6)).isEmpty();
+  }
+
+  @Test
+  void aLinkThatIsFullAtItsSetSpeedIsNeitherSuspectedNorProbed() {
+    links.put(C, new Link(new Traffic(10e6, 10e6), 10e6, true, true, true));
+
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6)).isEmpty();
+    assertThat(testedAt).isEmpty();
+  }
+
+  @Test
+  void aSlowLinkIsFoundBesideFullOnesThatAreNotProbed() {
+    Link full = new Link(new Traffic(100e6, 0), 100e6, true, true, true);
+    links.putAll(Map.of(new ServerId("a"), full, new ServerId("b"), full));
+
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6)).hasSize(1);
+    assertThat(testedAt).containsOnlyKeys(C);
   }
 
   @Test
@@ -107,7 +127,7 @@ class SlowServersTest {
           planner.plan(
               BalanceMode.FULL,
               state,
-              new PlannerInput(reports, Map.of(), Set.of(), false),
+              new PlannerInput(reports, Map.of(), Set.of(), false, List.of(), links, Set.of()),
               Instant.EPOCH,
               Duration.ofSeconds(second));
       for (DiskOrServer part : outcome.tests()) {

@@ -116,6 +116,19 @@ class PlanRecordsTest {
   }
 
   @Test
+  void thePlannersPlansDoNotDisplaceAnAdministrators() {
+    PlanRecord own = begun(plan(VolumeId.random(), 1));
+    records.update(own.id(), record -> record.as(PlanState.DONE, NOW, ""));
+    for (int i = 0; i <= PlanRecords.HISTORY; i++) {
+      PlanRecords.Beginning next = records.begin(plan(VolumeId.random(), 1), 0, PlanRecord.PLANNER);
+      records.update(
+          ((PlanRecords.Beginning.Begun) next).record().id(),
+          record -> record.as(PlanState.DONE, NOW, ""));
+    }
+    assertThat(records.find(own.id())).isPresent();
+  }
+
+  @Test
   void aPlanOfTenThousandMovesFits() {
     VolumeId volume = VolumeId.random();
     PlanRecord begun = begun(plan(volume, 10_000));
