@@ -41,7 +41,10 @@ final class LinkMoveSearch {
   private static final Duration MAX_BATCH = Duration.ofSeconds(30);
 
   /** Links that differ by less than this share count as equally busy. */
-  private static final double NOISE = 0.06;
+  private static final double NOISE = 0.15;
+
+  /** A full link takes sessions only from a server with this many times its pressure. */
+  private static final double MUCH_MORE_PRESSURE = 1.5;
 
   /** The busiest link must fall by this share of what the move takes off its source. */
   private static final double MIN_GAIN = 0.5;
@@ -178,9 +181,15 @@ final class LinkMoveSearch {
             emptiestFirst.stream().filter(to -> rules.isInHostsZone(session, to)))
         .flatMap(
             some ->
-                some.filter(to -> to != from && rules.mayArrive(session, from, to))
+                some.filter(to -> to != from && isLessCrowded(to, from) && rules.mayArrive(session, from, to))
                     .limit(DESTINATIONS))
         .distinct();
+  }
+
+  /** Full links carry equally much, so only their waits over some time tell them apart. */
+  private static boolean isLessCrowded(LoadEstimate to, LoadEstimate from) {
+    return (to.smoothedPressure() < 1 && !to.sample().hasFullLink())
+        || from.smoothedPressure() > MUCH_MORE_PRESSURE * to.smoothedPressure();
   }
 
   private Optional<Found> evaluate(
