@@ -57,6 +57,31 @@ class SimulateCommandTest {
   }
 
   @Test
+  void onOneLinkTheTableShowsWhatHostsGainedAndWhatMoved() {
+    assertThat(run("--one-link", "--locality", "striped")).isZero();
+    assertThat(out.toString())
+        .containsPattern("POLICY +BEFORE +AFTER +MOVES +HANDOVERS +COPIED +LAST-CHANGE +SLOW")
+        .containsPattern("adaptive +0.\\d\\d +0.\\d\\d +[1-9]");
+  }
+
+  @Test
+  void onOneLinkJsonHasTheThroughputOfEachSecond() throws Exception {
+    assertThat(run("--one-link", "--volume-size", "16MiB", "-o", "json")).isZero();
+    JsonNode policy = new ObjectMapper().readTree(out.toString()).get("policies").get(0);
+    assertThat(policy.get("after").asDouble()).isGreaterThan(policy.get("before").asDouble());
+    assertThat(policy.get("copiedBytes").asLong()).isPositive();
+    assertThat(policy.get("throughput").size()).isEqualTo(120);
+  }
+
+  @Test
+  void optionsThatWouldHaveNoEffectAreRefused() {
+    assertThat(run("--copies", "3")).isEqualTo(2);
+    assertThat(err.toString()).contains("--one-link");
+    assertThat(run("--one-link", "--sick", "0.2")).isEqualTo(2);
+    assertThat(err.toString()).contains("--sick can't be combined with --one-link");
+  }
+
+  @Test
   void invalidOptionsAreRefusedWithTheExpectedValues() {
     assertThat(run("--policy", "fastest")).isEqualTo(2);
     assertThat(err.toString()).contains("there is no policy 'fastest'");
