@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.Draws;
+import io.sandrift.load.link.DataSpread;
+import io.sandrift.load.link.Following;
+import io.sandrift.load.link.Link;
+import io.sandrift.load.link.SessionTraffic;
+import io.sandrift.load.link.Traffic;
 import io.sandrift.load.membership.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -55,10 +60,14 @@ class SampleJsonTest {
                   null,
                   false,
                   "east",
-                  null)),
+                  new SessionTraffic(
+                      4_000_000,
+                      96_000,
+                      DataSpread.of(List.of(List.of(new ServerId("a"), new ServerId("b")))),
+                      Following.COPIES))),
           0,
           null,
-          null);
+          new Link(new Traffic(1_500_000, 6_000_000), 12_500_000, true, true, false));
 
   @Test
   @Tag("M3")

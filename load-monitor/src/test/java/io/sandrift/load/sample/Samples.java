@@ -16,6 +16,38 @@ public final class Samples {
     return of(server, 1, NOON, 0, 32, 0, 0);
   }
 
+  /** Returns the sample of a server that answers this many small reads a second. */
+  public static Sample reading(String server, double reads) {
+    return new Sample(
+        new ServerId(server),
+        1,
+        NOON,
+        Duration.ofSeconds(1),
+        1,
+        0,
+        32,
+        reads,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        List.of(),
+        List.of(),
+        0,
+        null,
+        null);
+  }
+
   public static Sample deep(String server, long sequence, double inFlight) {
     return of(server, sequence, NOON.plusSeconds(sequence), inFlight, 32, 0, 0);
   }

@@ -668,7 +668,7 @@ public final class ServerSettings {
           "load.network-speed",
           SettingType.count("Mbit/s", 0, 10_000_000),
           0,
-          "Speed of the network that initiators use; 0: the fastest interface's.");
+          "Speed of this server's network link; 0: as its interface reports it, or as measured.");
 
   public static final Setting<Integer> LOAD_SIMULATED_LINK =
       declare(
