@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A full link hides how much more its sessions want, so all full links look alike. But the more
  * crowded one is, the longer its commands wait. So a session that waits longer for a full link than
- * the average counts with the rate that it would have at the average wait. One that waits less keeps
- * its rate, since its host may work at a fixed rate.
+ * the average counts with the rate that it would have at the average wait. One that waits less
+ * keeps its rate, since its host may work at a fixed rate.
  */
 final class LinkForecast {
 
@@ -37,6 +37,9 @@ final class LinkForecast {
    * A link that is full under this share of its reported speed shows that such reports are wrong.
    */
   private static final double PLAUSIBLE_SHARE = 0.7;
+
+  /** Links count as equally fast down to this ratio of what they carry. */
+  private static final double SAME_SPEED = 0.8;
 
   /** A session waits for a full link if this share of its bytes or more cross it. */
   private static final double CROSSING = 0.2;
@@ -72,6 +75,7 @@ final class LinkForecast {
   private final Map<ServerId, Link> links = new HashMap<>();
   private final Map<ServerId, Traffic> expected = new HashMap<>();
   private final Map<String, Demand> demands = new HashMap<>();
+  private final Map<ServerId, Integer> sessions = new HashMap<>();
 
   /** The most that a full link carries, if the reported speeds can't be trusted; otherwise 0. */
   private double provenSpeed;
@@ -106,6 +110,7 @@ final class LinkForecast {
         .forEach(each -> demands.merge(each.session.session(), each, LinkForecast::newer));
     moved.forEach((session, to) -> demands.computeIfPresent(session, (same, its) -> its.at(to)));
     demands.values().forEach(each -> add(each.settledCost(), 1));
+    demands.values().forEach(each -> sessions.merge(each.server, 1, Integer::sum));
   }
 
   private List<Demand> withHiddenDemand(List<Demand> measured) {
@@ -146,6 +151,8 @@ final class LinkForecast {
     add(demand.settledCost(), -1);
     add(demand.at(to).settledCost(), 1);
     demands.put(demand.session.session(), demand.at(to));
+    sessions.merge(demand.server, -1, Integer::sum);
+    sessions.merge(to, 1, Integer::sum);
   }
 
   /** Whether the server has reported its link. */
@@ -171,14 +178,30 @@ final class LinkForecast {
     return cost.on(server, link(server).carriesHosts());
   }
 
-  /** A link of unknown speed is taken to be as fast as the full ones. */
+  /**
+   * Whether a server would have fewer sessions for its speed with one more than another has now.
+   */
+  boolean hasFewerSessions(ServerId server, ServerId than) {
+    return (sessionsAt(server) + 1.5) / speed(server) < sessionsAt(than) / speed(than);
+  }
+
+  private int sessionsAt(ServerId server) {
+    return sessions.getOrDefault(server, 0);
+  }
+
+  /** A link of unknown speed is as fast as the full ones, unless it clearly shows otherwise. */
   private double speed(ServerId server) {
     Link link = link(server);
     if (link.isSpeedSet() || (provenSpeed == 0 && link.speed() > 0)) {
       return link.speed();
     }
     double carried = Math.max(1, link.traffic().busier());
-    return link.isFull() ? carried : Math.max(provenSpeed, carried / PLAUSIBLE_SHARE);
+    if (link.isFull()) {
+      return carried < SAME_SPEED * provenSpeed ? carried : Math.max(carried, provenSpeed);
+    }
+    return SAME_SPEED * carried < provenSpeed
+        ? Math.max(carried, provenSpeed)
+        : carried / PLAUSIBLE_SHARE;
   }
 
   private Link link(ServerId server) {

@@ -43,6 +43,9 @@ final class LinkMoveSearch {
   /** Links that differ by less than this share count as equally busy. */
   private static final double NOISE = 0.15;
 
+  /** From this share of its speed on, a link takes a session only to even out their numbers. */
+  private static final double NEARLY_FULL = 0.75;
+
   /** A full link takes sessions only from a server with this many times its pressure. */
   private static final double MUCH_MORE_PRESSURE = 1.5;
 
@@ -181,7 +184,11 @@ final class LinkMoveSearch {
             emptiestFirst.stream().filter(to -> rules.isInHostsZone(session, to)))
         .flatMap(
             some ->
-                some.filter(to -> to != from && isLessCrowded(to, from) && rules.mayArrive(session, from, to))
+                some.filter(
+                        to ->
+                            to != from
+                                && isLessCrowded(to, from)
+                                && rules.mayArrive(session, from, to))
                     .limit(DESTINATIONS))
         .distinct();
   }
@@ -221,8 +228,13 @@ final class LinkMoveSearch {
         after = Math.max(after, then);
       }
     }
+    // Near its speed, a link's waits grow so steeply that they overstate what its sessions want.
+    boolean hasCapacity =
+        forecast.use(arriving.server()).busier() < NEARLY_FULL
+            || forecast.hasFewerSessions(arriving.server(), source);
     boolean isWorthwhile =
-        taken > settings.minBenefit()
+        hasCapacity
+            && taken > settings.minBenefit()
             && before - after >= MIN_GAIN * taken
             && forecast.use(arriving.server()).busier() < (1 - NOISE) * before;
     return isWorthwhile
