@@ -70,7 +70,17 @@ public final class SimulateCommand implements Runnable {
   private static final int HOSTS_OF_A_SERVER = 4;
   private static final List<String> NOT_ON_ONE_LINK =
       List.of(
-          "--hardware", "--hot-volumes", "--hot-factor", "--boot", "--groups", "--group-failures", "--sick", "--faults", "--slow-disks", "--no-master", "--svg");
+          "--hardware",
+          "--hot-volumes",
+          "--hot-factor",
+          "--boot",
+          "--groups",
+          "--group-failures",
+          "--sick",
+          "--faults",
+          "--slow-disks",
+          "--no-master",
+          "--svg");
 
   @Option(
       names = "--policy",
@@ -82,7 +92,10 @@ public final class SimulateCommand implements Runnable {
   @Option(names = "--servers", paramLabel = "N", description = "Servers (default 100).")
   private int servers = Scenario.DEFAULT.servers();
 
-  @Option(names = "--clients", paramLabel = "N", description = "Clients (default 5000; with --one-link, 4 for each server).")
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      description = "Clients (default 5000; with --one-link, 4 for each server).")
   private int clients = Scenario.DEFAULT.clients();
 
   @Option(names = "--minutes", paramLabel = "N", description = "Simulated time (default 15).")

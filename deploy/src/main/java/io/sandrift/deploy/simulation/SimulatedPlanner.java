@@ -3,15 +3,15 @@ package io.sandrift.deploy.simulation;
 import io.sandrift.deploy.simulation.SimulatedNetwork.Flow;
 import io.sandrift.load.link.Link;
 import io.sandrift.load.link.Traffic;
-import io.sandrift.load.view.ServerLoad;
-import io.sandrift.volume.balance.CopyBatch;
-import io.sandrift.volume.balance.LocalityOutlook;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
+import io.sandrift.volume.balance.CopyBatch;
 import io.sandrift.volume.balance.DataPlanner;
 import io.sandrift.volume.balance.DiskOrServer;
+import io.sandrift.volume.balance.LocalityOutlook;
 import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.ServerReport;
@@ -27,15 +27,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.stream.Collectors;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleUnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -143,10 +143,10 @@ final class SimulatedPlanner {
 
   /** The probes and copies that use the links now. */
   List<Flow> flows() {
-    return Stream.concat(probes.values().stream(), senders.values().stream().map(queue -> queue.getFirst().flow))
+    return Stream.concat(
+            probes.values().stream(), senders.values().stream().map(queue -> queue.getFirst().flow))
         .toList();
   }
-
 
   /** Called after each second in which the network has carried the {@link #flows}. */
   void step(SystemLoad view, Instant now, Duration uptime) {
@@ -228,8 +228,12 @@ final class SimulatedPlanner {
   }
 
   private PlannerInput survey(SystemLoad view, Duration uptime) {
-    List<ReplicaMove> moving = senders.values().stream().flatMap(Deque::stream).map(copy -> copy.move).toList();
-    Set<BalanceState.Copy> unsettled = moving.stream().map(move -> new BalanceState.Copy(move.copy().lineage(), move.copy().partition())).collect(Collectors.toSet());
+    List<ReplicaMove> moving =
+        senders.values().stream().flatMap(Deque::stream).map(copy -> copy.move).toList();
+    Set<BalanceState.Copy> unsettled =
+        moving.stream()
+            .map(move -> new BalanceState.Copy(move.copy().lineage(), move.copy().partition()))
+            .collect(Collectors.toSet());
     Map<ServerId, Disk> disks = new HashMap<>();
     Map<ServerId, List<VolumeLoad>> volumes = new HashMap<>();
     for (SimulatedHost host : hosts) {
@@ -268,7 +272,8 @@ final class SimulatedPlanner {
         reports, sites, Set.of(), !moving.isEmpty() || !ordered.isEmpty(), moving, links, Set.of());
   }
 
-  private void addCopies(SimulatedHost host, Set<BalanceState.Copy> unsettled, Map<ServerId, Disk> disks) {
+  private void addCopies(
+      SimulatedHost host, Set<BalanceState.Copy> unsettled, Map<ServerId, Disk> disks) {
     double accesses = host.flow().rate / SimulatedHost.COMMAND_BYTES / SimulatedHost.PARTITIONS;
     for (int partition = 0; partition < SimulatedHost.PARTITIONS; partition++) {
       List<ServerId> holders = host.holders(partition);

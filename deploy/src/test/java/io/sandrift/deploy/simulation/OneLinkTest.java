@@ -90,16 +90,29 @@ class OneLinkTest {
 
   @ParameterizedTest
   @CsvSource({
-    "LOCAL, 1, 0.9", "LOCAL, 0, 0.9", "LOCAL, 0.7, 0.9", "LOCAL, 1 0, 0.9",
-    "AUTO, 1, 0.9", "AUTO, 0, 0.9", "AUTO, 1 0, 0.9",
-    "STRIPED, 1, 0.7", "STRIPED, 0, 0.75", "STRIPED, 1 0, 0.7"
+    "LOCAL, 1, 0.9",
+    "LOCAL, 0, 0.9",
+    "LOCAL, 0.7, 0.9",
+    "LOCAL, 1 0, 0.9",
+    "AUTO, 1, 0.9",
+    "AUTO, 0, 0.9",
+    "AUTO, 1 0, 0.9",
+    "STRIPED, 1, 0.7",
+    "STRIPED, 0, 0.75",
+    "STRIPED, 1 0, 0.7"
   })
   void threeServersSettleNearTheLimit(Locality locality, String reads, double aim) {
     assertSettlesAt(aim, new Cluster(3, locality, reads, true), Duration.ofMinutes(4));
   }
 
   @ParameterizedTest
-  @CsvSource({"LOCAL, 1, 0.9", "LOCAL, 0, 0.9", "AUTO, 0, 0.9", "STRIPED, 1, 0.7", "STRIPED, 0, 0.75"})
+  @CsvSource({
+    "LOCAL, 1, 0.9",
+    "LOCAL, 0, 0.9",
+    "AUTO, 0, 0.9",
+    "STRIPED, 1, 0.7",
+    "STRIPED, 0, 0.75"
+  })
   void linksOfUnknownSpeedGainAsMuch(Locality locality, String reads, double aim) {
     assertSettlesAt(aim, new Cluster(3, locality, reads, false), Duration.ofMinutes(4));
   }
@@ -182,12 +195,18 @@ class OneLinkTest {
   @Tag("long")
   @ParameterizedTest
   @CsvSource({
-    "12, LOCAL, 1, true, 0.9", "12, LOCAL, 0, true, 0.9", "12, AUTO, 1 0, false, 0.9",
-    "12, STRIPED, 1, true, 0.55", "12, STRIPED, 0, false, 0.7",
-    "100, LOCAL, 1, true, 0.9", "100, AUTO, 0, true, 0.9", "100, STRIPED, 1, false, 0.5"
+    "12, LOCAL, 1, true, 0.9",
+    "12, LOCAL, 0, true, 0.9",
+    "12, AUTO, 1 0, false, 0.9",
+    "12, STRIPED, 1, true, 0.55",
+    "12, STRIPED, 0, false, 0.7",
+    "100, LOCAL, 1, true, 0.9",
+    "100, AUTO, 0, true, 0.9",
+    "100, STRIPED, 1, false, 0.5"
   })
   void largerClustersSettleToo(
       int servers, Locality locality, String reads, boolean isSpeedKnown, double aim) {
-    assertSettlesAt(aim, new Cluster(servers, locality, reads, isSpeedKnown), Duration.ofMinutes(8));
+    assertSettlesAt(
+        aim, new Cluster(servers, locality, reads, isSpeedKnown), Duration.ofMinutes(8));
   }
 }
