@@ -43,6 +43,9 @@ final class LinkMoveSearch {
   /** Links that differ by less than this share count as equally busy. */
   private static final double NOISE = 0.15;
 
+  /** The same, once a server has begun to give sessions in this batch. */
+  private static final double EVEN = 0.06;
+
   /** From this share of its speed on, a link takes a session only to even out their numbers. */
   private static final double NEARLY_FULL = 0.75;
 
@@ -103,6 +106,7 @@ final class LinkMoveSearch {
   // The current batch.
   private final Map<ServerId, Sample> samples = new LinkedHashMap<>();
   private final Map<String, ServerId> moved = new HashMap<>();
+  private final Set<ServerId> giving = new HashSet<>();
   private Instant sampledAt = Instant.EPOCH;
   private Instant movedAt = Instant.EPOCH;
 
@@ -120,6 +124,7 @@ final class LinkMoveSearch {
     if (now.isAfter(movedAt.plus(MEASURING))) {
       samples.clear();
       moved.clear();
+      giving.clear();
       sampledAt = now;
     }
     List<LoadEstimate> sources =
@@ -148,6 +153,7 @@ final class LinkMoveSearch {
       ServerId to = best.get().to.load().server();
       forecast.move(demand, to);
       moved.put(demand.session().session(), to);
+      giving.add(demand.server());
       movedAt = now;
       moves.add(best.get());
     }
@@ -232,11 +238,12 @@ final class LinkMoveSearch {
     boolean hasCapacity =
         forecast.use(arriving.server()).busier() < NEARLY_FULL
             || forecast.hasFewerSessions(arriving.server(), source);
+    double minDifference = giving.contains(source) ? EVEN : NOISE;
     boolean isWorthwhile =
         hasCapacity
             && taken > settings.minBenefit()
             && before - after >= MIN_GAIN * taken
-            && forecast.use(arriving.server()).busier() < (1 - NOISE) * before;
+            && forecast.use(arriving.server()).busier() < (1 - minDifference) * before;
     return isWorthwhile
         ? Optional.of(new Found(demand, from, to, before, after))
         : Optional.empty();

@@ -155,13 +155,17 @@ class LinkMovesTest {
             .filter(each -> each.server().equals(server))
             .map(LinkForecast.Demand::session)
             .toList();
+    // The pressure of a full link is its wait, in units of 5 ms.
+    double wait =
+        own.stream().mapToDouble(its -> its.queue() / its.operationsPerSecond()).max().orElse(0);
+    double pressure = link.isFull() ? Math.max(1, wait / 0.005) : link.share();
     return new ServerLoad(
         server,
         Liveness.ALIVE,
         false,
         Set.of(),
         Loads.server(server.value()).at(now).sessions(own.size()).load(own).sample().with(link),
-        new Pressure(link.share(), Map.of(Part.NETWORK, link.share())),
+        new Pressure(pressure, Map.of(Part.NETWORK, pressure)),
         0,
         now);
   }
