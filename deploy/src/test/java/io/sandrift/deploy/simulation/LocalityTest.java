@@ -143,6 +143,7 @@ class LocalityTest {
     ModelVolume volume = volume(Locality.LOCAL, 0);
     volume.sizeBytes = CAPACITY;
     assertNothingIsCopied(volume, Obstacle.NO_SPACE);
+    assertThat(cluster.outlook(volume).following()).isEqualTo(Following.PRIMARIES);
   }
 
   @Test

@@ -149,11 +149,12 @@ final class FollowedVolume {
   }
 
   /**
-   * Whether primary roles are to be handed over, so many seconds from now. A volume that gets no
-   * home server has that done only for a full link.
+   * Whether primary roles are to be handed over, so many seconds from now. A striped volume, or one
+   * on hard disks, has that done only for a full link.
    */
   boolean isHandoverDue(double in, PlannerRun run) {
-    boolean needsFullLink = locality() == Locality.STRIPED || isKeptStriped();
+    boolean needsFullLink =
+        locality() == Locality.STRIPED || (inventory != null && inventory.isOnHardDisks());
     boolean hasRolesToHand =
         locality() == Locality.STRIPED
             ? mount.ledElsewhere() > 0
@@ -299,7 +300,9 @@ final class FollowedVolume {
         || (locality() == Locality.STRIPED && run.survey.plannedByHand().contains(lineage))) {
       return Following.NOTHING;
     }
-    return lastingObstacle(run) == null && isRepaidBy(stay.expectedBytesAfterAMove())
+    return lastingObstacle(run) == null
+            && found != Obstacle.NO_SPACE
+            && isRepaidBy(stay.expectedBytesAfterAMove())
         ? Following.COPIES
         : Following.PRIMARIES;
   }
