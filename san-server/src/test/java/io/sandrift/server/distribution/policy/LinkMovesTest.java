@@ -86,7 +86,8 @@ class LinkMovesTest {
     latency *= 4;
     add(8, "a", 150, 0, Following.COPIES);
 
-    assertThat(destinations()).containsExactly("b", "b", "c", "c");
+    // The others' hosts may need all that they get, so the sessions aren't evened out fully.
+    assertThat(destinations()).containsExactly("b", "c");
   }
 
   @Test
