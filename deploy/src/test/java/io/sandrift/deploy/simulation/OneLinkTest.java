@@ -195,7 +195,10 @@ class OneLinkTest {
   @Tag("long")
   @ParameterizedTest
   @CsvSource({
-    "LOCAL, 1, true, 0.9", "LOCAL, 0, true, 0.9", "STRIPED, 1, true, 0.55", "STRIPED, 0, false, 0.7"
+    "LOCAL, 1, true, 0.9",
+    "LOCAL, 0, true, 0.9",
+    "STRIPED, 1, true, 0.55",
+    "STRIPED, 0, false, 0.7"
   })
   void twelveServersSettleToo(Locality locality, String reads, boolean isSpeedKnown, double aim) {
     assertSettlesAt(aim, new Cluster(12, locality, reads, isSpeedKnown), Duration.ofMinutes(8));
@@ -203,7 +206,11 @@ class OneLinkTest {
 
   @Tag("long")
   @ParameterizedTest
-  @CsvSource({"12, AUTO, 1 0, false, 780, 0.9", "100, LOCAL, 1, true, 300, 0.9", "100, STRIPED, 1, false, 110, 0.48"})
+  @CsvSource({
+    "12, AUTO, 1 0, false, 780, 0.9",
+    "100, LOCAL, 1, true, 300, 0.9",
+    "100, STRIPED, 1, false, 110, 0.48"
+  })
   void largerClustersGainToo(
       int servers, Locality locality, String reads, boolean isSpeedKnown, int seconds, double aim) {
     LinkSimulation cluster = new Cluster(servers, locality, reads, isSpeedKnown).start();
