@@ -124,8 +124,9 @@ final class AdaptiveResyncThrottle implements ResyncThrottle {
 
   @Override
   public boolean hasLowRate(VolumeId volume, int partition, ServerId to) {
-    double limit = planned.getOrDefault(new Resync(volume, partition, to), 0.0);
-    return limit > 0 && limit < CopyRateControl.MIN_RATE_OF_REPAIRS;
+    Resync resync = new Resync(volume, partition, to);
+    double limit = planned.getOrDefault(resync, 0.0);
+    return limit > 0 && limit < CopyRateControl.MIN_RATE_OF_REPAIRS && !steady.contains(resync);
   }
 
   @Override

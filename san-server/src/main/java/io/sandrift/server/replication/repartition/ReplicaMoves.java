@@ -66,6 +66,8 @@ final class ReplicaMoves {
       }
     }
     pace.limit(limits, steady);
+    // Small moves must overlap to reach a steady rate, since each step queues on the full link.
+    steady.forEach(move -> limits.put(move, 0.0));
     orders.post(limits);
   }
 
