@@ -174,9 +174,11 @@ final class LocalitySearch {
    * Copies the partitions that a server lacks there, the busiest first, as far as the batch has
    * space.
    *
+   * @param isUrgent whether a full link makes it worth loading the disks further
    * @return why none can be copied; null if some can
    */
-  @Nullable Obstacle gatherAt(ServerId home, CopyBatch batch, int maxCopies) {
+  @Nullable Obstacle gatherAt(ServerId home, CopyBatch batch, int maxCopies, boolean isUrgent) {
+    double maxBusy = isUrgent ? MoveSearch.OVERLOADED : MoveSearch.HALF_BUSY;
     Set<String> classes =
         all.stream().map(held -> held.disk.report.diskClass()).collect(Collectors.toSet());
     for (String diskClass : classes) {
@@ -185,7 +187,7 @@ final class LocalitySearch {
               .filter(disk -> disk.takesCopies && disk.server().equals(home))
               .filter(disk -> disk.report.diskClass().equals(diskClass))
               .toList();
-      if (disks.stream().anyMatch(disk -> disk.busy() >= MoveSearch.HALF_BUSY)) {
+      if (disks.stream().anyMatch(disk -> disk.busy() >= maxBusy)) {
         return Obstacle.BUSY_DISKS;
       } else if (disks.isEmpty() || !hasFreeSpace(home, disks)) {
         return Obstacle.NO_SPACE;

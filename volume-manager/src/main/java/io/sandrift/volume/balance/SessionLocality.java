@@ -127,7 +127,8 @@ final class SessionLocality {
         volume.striped(search.copiesMoved(), hasFoundMoves, run.now);
       }
     } else if (batch.hasSpaceFor(server)) {
-      Obstacle obstacle = search.gatherAt(server, batch, volume.copiesLeftToday());
+      Obstacle obstacle =
+          search.gatherAt(server, batch, volume.copiesLeftToday(), run.survey.hasFullLink());
       if (obstacle != null || search.copiesMoved() > 0) {
         volume.gathered(search.copiesMoved(), obstacle, run.now);
       }
