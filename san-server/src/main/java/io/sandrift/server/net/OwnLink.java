@@ -21,6 +21,11 @@ public interface OwnLink {
   /** In bits per second; 0 if it is unknown. */
   long speed();
 
+  /** Whether that speed is as certain as one that an administrator has set. */
+  default boolean isSpeedSet() {
+    return false;
+  }
+
   /** Whether the hosts use this link too. */
   boolean carriesHosts();
 

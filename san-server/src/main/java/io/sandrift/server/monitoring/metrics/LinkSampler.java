@@ -38,7 +38,7 @@ final class LinkSampler {
     return new Link(
         traffic,
         (isSet ? setBitsPerSecond : link.speed()) / 8.0,
-        isSet,
+        isSet || link.isSpeedSet(),
         link.carriesHosts(),
         false);
   }
