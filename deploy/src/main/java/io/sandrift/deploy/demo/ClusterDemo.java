@@ -294,7 +294,8 @@ final class ClusterDemo implements VolumeListener {
 
   @Override
   public void added(Volume volume) {
-    boolean isOfScene = Set.of(StoryScene.VOLUME, SlowDiskScene.VOLUME).contains(volume.name());
+    boolean isOfScene =
+        StoryScene.uses(volume.name()) || volume.name().equals(SlowDiskScene.VOLUME);
     if (told.add(volume.id()) && !isOfScene) {
       tell(line(volume));
     }

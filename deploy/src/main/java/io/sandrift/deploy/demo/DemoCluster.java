@@ -165,10 +165,18 @@ final class DemoCluster implements AutoCloseable {
    */
   void create(VolumeName name, long sizeBytes, Map<String, Object> properties)
       throws IOException, InterruptedException {
+    create(List.of(name), sizeBytes, properties);
+  }
+
+  /** The same for several volumes. */
+  void create(List<VolumeName> names, long sizeBytes, Map<String, Object> properties)
+      throws IOException, InterruptedException {
     for (HostPort server : admins()) {
-      new AdminRequests(server).create(name, sizeBytes, properties);
+      for (VolumeName name : names) {
+        new AdminRequests(server).create(name, sizeBytes, properties);
+      }
     }
-    Polling.within(REPLICAS_TIMEOUT, () -> isRedundant(name));
+    Polling.within(REPLICAS_TIMEOUT, () -> names.stream().allMatch(this::isRedundant));
   }
 
   boolean isReplicated(VolumeName name) {

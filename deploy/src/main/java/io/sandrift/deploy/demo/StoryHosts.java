@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Runs the simulated hosts of the demo's load-balancing scenario, each with its own session and
- * thread, and measures their throughput. Used by one thread.
+ * Runs the simulated hosts of the demo's load-balancing scenario, each with its own volume, session
+ * and thread, and measures their throughput. Used by one thread.
  */
 final class StoryHosts implements AutoCloseable {
 
@@ -35,15 +35,15 @@ final class StoryHosts implements AutoCloseable {
     this.threads = new Worker("demo-host", count);
   }
 
-  /** Logs them in, all at once, and sets them to work. */
-  void start(String url, List<String> portals) throws IOException {
+  /** Logs them in, all at once and each to its own URL, and sets them to work. */
+  void start(List<String> urls, List<String> portals) throws IOException {
     List<CompletableFuture<BlockDevice>> logins =
         IntStream.range(0, count)
-            .mapToObj(number -> threads.submit(() -> logIn(url, number, portals)))
+            .mapToObj(number -> threads.submit(() -> logIn(urls.get(number), number, portals)))
             .toList();
     try {
       for (int number = 0; number < count; number++) {
-        hosts.add(new VerifyingHost(logins.get(number).join(), number, count, tally));
+        hosts.add(new VerifyingHost(logins.get(number).join(), number, tally));
       }
     } catch (CompletionException e) {
       throw new IOException("a host can't log in: " + e.getMessage(), e);

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The scenario of {@code sandrift demo --story}. All hosts log in at one server, Sandrift
@@ -21,26 +22,23 @@ import java.util.stream.Collectors;
  * on the command's thread.
  *
  * <p>The demo's servers share one machine, where moving a session gains nothing. So each server
- * gets a simulated network link that is just fast enough for its share of the hosts. The rates are
- * low, so that a busy machine doesn't limit them.
+ * gets a simulated network link that is just fast enough for its share of the hosts. It also
+ * carries the traffic to the other servers, as in a cluster with one network. The rates are low, so
+ * that a busy machine doesn't limit them.
  */
 final class StoryScene {
 
-  /** Also its service class, so that the policy of the user's volumes stays as it is. */
-  static final VolumeName VOLUME = new VolumeName("story-scratch");
+  /**
+   * The volumes' service class, so that the policy of the user's volumes stays as it is. Their
+   * names begin with it.
+   */
+  private static final String SCRATCH = "story-scratch";
 
   /** In a server's first minutes, the optimizing compiler takes a third of its processor time. */
   static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
   private static final int HOSTS_PER_SERVER = 4;
-  private static final int MAX_HOSTS = HOSTS_PER_SERVER * DemoCommand.MAX_SERVERS;
   private static final int LINK_MBITS = 10;
-
-  /**
-   * A small number of partitions is created quickly. With a prime number, each host's blocks fall
-   * into different partitions.
-   */
-  private static final int PARTITIONS = 11;
 
   private static final String CROWDING =
       "{\"policy\":\"intake\",\"parameters\":{\"choice\":\"identifier\",\"threshold\":\"10\"}}";
@@ -63,6 +61,7 @@ final class StoryScene {
   private final Narrator narrator;
   private final Path link;
   private final int count;
+  private final List<VolumeName> volumes;
   private final StoryHosts hosts;
   private final long beganNanos = System.nanoTime();
   private String shownPlaces = "";
@@ -78,7 +77,16 @@ final class StoryScene {
     this.narrator = narrator;
     this.link = link;
     this.count = HOSTS_PER_SERVER * cluster.servers().size();
+    this.volumes =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(number -> new VolumeName("%s-%02d".formatted(SCRATCH, number)))
+            .toList();
     this.hosts = new StoryHosts(count);
+  }
+
+  /** Whether this is one of the story's scratch volumes. */
+  static boolean uses(VolumeName volume) {
+    return volume.value().startsWith(SCRATCH);
   }
 
   /**
@@ -110,22 +118,24 @@ final class StoryScene {
     await("all servers to run", () -> cluster.admins().size() == cluster.servers().size());
     setPolicy(CROWDING);
     cluster.create(
-        VOLUME,
-        (long) MAX_HOSTS * VerifyingHost.BLOCKS * VerifyingHost.SPACING_BYTES,
-        Map.of("serviceClass", VOLUME.value(), "partitions", PARTITIONS));
-    await("a server to take the hosts", () -> admin.intake(VOLUME.value()).isPresent());
-    String intake = admin.intake(VOLUME.value()).orElse("");
+        volumes,
+        (long) VerifyingHost.BLOCKS * VerifyingHost.SPACING_BYTES,
+        Map.of("serviceClass", SCRATCH));
+    await("a server to take the hosts", () -> admin.intake(SCRATCH).isPresent());
+    String intake = admin.intake(SCRATCH).orElse("");
     DemoServer crowded =
         cluster.servers().stream()
             .filter(each -> each.id().value().equals(intake))
             .findAny()
             .orElseThrow(() -> new IOException(intake + " isn't one of the demo's own servers"));
-    hosts.start(Banner.url(group.toString(), VOLUME), cluster.portalsOf(crowded));
+    hosts.start(
+        volumes.stream().map(volume -> Banner.url(group.toString(), volume)).toList(),
+        cluster.portalsOf(crowded));
     narrator.say(
         "%d hosts log in at %s, as if it were the first one back after a power cut.",
         hostsAt(crowded), crowded.id());
     narrator.detail(
-        "They write to volume %s, and check every block that they read back.".formatted(VOLUME));
+        "Each writes to a volume of its own, and checks every block that it reads back.");
     await("the first writes", () -> hosts.tally.requests() >= 1.2 * count * VerifyingHost.BLOCKS);
     // A new volume's first writes are a burst, and no pause.
     hosts.tally.longestNanos.reset();
@@ -134,7 +144,9 @@ final class StoryScene {
 
   private double crowd(DemoServer crowded) throws IOException, InterruptedException {
     DurableFiles.replace(link, Integer.toString(LINK_MBITS).getBytes(StandardCharsets.UTF_8));
-    narrator.say("Each server has a simulated link of %d Mbit/s to the hosts.", LINK_MBITS);
+    narrator.say(
+        "Each server has a simulated link of %d Mbit/s, for hosts and other servers alike.",
+        LINK_MBITS);
     await(
         "the link of " + crowded.id() + " to fill",
         () -> hosts.measureMbits(SHORT_MEASUREMENT) < ENOUGH_SHARE * hosts.askedMbits());
@@ -162,7 +174,7 @@ final class StoryScene {
     double after = measure(MIN_GAIN * before, "the moves have gained too little");
     showPlaces();
     narrator.say(
-        "After %d moves, with the volume still mounted, the hosts get %.1f times as much:\n"
+        "After %d moves, with the volumes still mounted, the hosts get %.1f times as much:\n"
             + "%.0f Mbit/s, or %.0f %% of what they ask for.",
         hosts.tally.moves.sum(), after / before, after, percentOfAsked(after));
     return after;
@@ -189,9 +201,9 @@ final class StoryScene {
     double pause = notePause("at the kill");
     narrator.say("Its hosts continue elsewhere. The longest pause was %.1f s.", pause);
     await(victim.id() + " to return", () -> cluster.isBack(victim, killed));
-    await("the copies to catch up", () -> cluster.isRedundant(VOLUME));
+    await("the copies to catch up", () -> volumes.stream().allMatch(cluster::isRedundant));
     narrator.say(
-        "%s has copied what it missed. The volume is whole again, %.0f s after the kill.",
+        "%s has copied what it missed. The volumes are whole again, %.0f s after the kill.",
         victim.id(), secondsSince(killedNanos));
     return String.format(
         Locale.ROOT,
@@ -246,7 +258,7 @@ final class StoryScene {
   /** Sets the policy through every server, so that none still uses the old one. */
   private void setPolicy(String json) throws IOException {
     for (HostPort server : cluster.admins()) {
-      new AdminRequests(server).setPolicy(VOLUME.value(), json);
+      new AdminRequests(server).setPolicy(SCRATCH, json);
     }
   }
 

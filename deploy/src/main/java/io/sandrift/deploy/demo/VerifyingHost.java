@@ -19,7 +19,7 @@ final class VerifyingHost {
   static final int BLOCK_BYTES = 32 << 10;
   static final int BLOCKS = 8;
 
-  /** The hosts' blocks lie this far apart, so that each host uses every server's data. */
+  /** The blocks lie this far apart, so that each is in another partition. */
   static final int SPACING_BYTES = 256 << 10;
 
   private static final Duration PERIOD = Duration.ofMillis(105);
@@ -41,7 +41,6 @@ final class VerifyingHost {
 
   private final BlockDevice device;
   private final int number;
-  private final int hosts;
   private final Tally tally;
   private final byte[][] expected = new byte[BLOCKS][BLOCK_BYTES];
   private volatile String portal;
@@ -49,12 +48,11 @@ final class VerifyingHost {
   private volatile boolean isFinishing;
 
   /**
-   * @param number from 0, among so many hosts that share the device
+   * @param number from 0; keeps the hosts from writing at the same time
    */
-  VerifyingHost(BlockDevice device, int number, int hosts, Tally tally) {
+  VerifyingHost(BlockDevice device, int number, Tally tally) {
     this.device = device;
     this.number = number;
-    this.hosts = hosts;
     this.tally = tally;
     this.portal = device.info().portal();
   }
@@ -111,8 +109,8 @@ final class VerifyingHost {
     answered(began, Arrays.equals(read, expected[block]) ? tally.verified : tally.wrong);
   }
 
-  private long position(int block) {
-    return ((long) block * hosts + number) * SPACING_BYTES;
+  private static long position(int block) {
+    return (long) block * SPACING_BYTES;
   }
 
   private void answered(long beganNanos, LongAdder count) {

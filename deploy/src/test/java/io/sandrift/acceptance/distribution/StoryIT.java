@@ -75,7 +75,7 @@ class StoryIT {
             "times as much",
             "is killed (kill -9)",
             "is back",
-            "The volume is whole again",
+            "The volumes are whole again",
             "0 failed requests, 0 wrong blocks")
         .containsPattern("Moves: +[1-9]")
         .containsPattern("Verified: +[1-9]");

@@ -51,7 +51,7 @@ class VerifyingHostTest {
   }
 
   private void writeAndVerify(BlockDevice device) throws IOException {
-    VerifyingHost host = new VerifyingHost(device, 0, 1, tally);
+    VerifyingHost host = new VerifyingHost(device, 0, tally);
     host.finish();
     host.work();
   }

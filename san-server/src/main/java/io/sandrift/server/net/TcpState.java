@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * newer fields. A field that an older kernel doesn't have is 0.
  *
  * @param ackedBytes all bytes that the other end has acknowledged
+ * @param receivedBytes all bytes that have arrived from there
  * @param unackedSegments segments on their way now
  * @param unackedBytes their bytes
  * @param unsentBytes bytes that wait in the socket, and in the channel behind those
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TcpState(
     long ackedBytes,
+    long receivedBytes,
     long unackedSegments,
     long unackedBytes,
     long unsentBytes,
@@ -49,6 +51,7 @@ public record TcpState(
   private static final int RTT = 68;
   private static final int TOTAL_RETRANS = 100;
   private static final int BYTES_ACKED = 120;
+  private static final int BYTES_RECEIVED = 128;
   private static final int NOTSENT_BYTES = 144;
   private static final int MIN_RTT = 148;
   private static final int DATA_SEGS_OUT = 156;
@@ -76,6 +79,7 @@ public record TcpState(
     long unacked = info.getLong(BYTES_SENT) - info.getLong(BYTES_RETRANS) - acked;
     return new TcpState(
         acked,
+        info.getLong(BYTES_RECEIVED),
         segments,
         Math.max(0, Math.min(unacked, segments * unsigned(info, SND_MSS))),
         unsent == 0 || pending == null ? unsent : unsent + pending.totalPendingWriteBytes(),

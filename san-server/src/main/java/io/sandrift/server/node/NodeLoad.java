@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.netty.channel.Channel;
 import io.sandrift.load.link.Following;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
@@ -21,6 +22,7 @@ import io.sandrift.load.view.TrendPoint;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.iscsi.qos.Qos;
+import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.monitoring.metrics.CommandMetrics;
 import io.sandrift.server.monitoring.metrics.LoadGauges;
 import io.sandrift.server.monitoring.metrics.MeasuredServer;
@@ -28,6 +30,7 @@ import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.SamplerOptions;
 import io.sandrift.server.monitoring.metrics.ServerSampler;
 import io.sandrift.server.net.OwnLink;
+import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.HostPort;
@@ -44,6 +47,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +102,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     this.reporter = reporter(settings);
     this.link =
         new SimulatedLink(
-            portals.server()::listSessions,
+            () -> connections(cluster),
             settings.get(ServerSettings.LOAD_SIMULATED_LINK),
             DemoFiles.ofThisServer().map(DemoFiles::link).orElse(null));
 
@@ -119,6 +123,14 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     if (settings.get(ServerSettings.METRICS_JMX)) {
       measurements.showInJmx();
     }
+  }
+
+  /** The connections with hosts and with other servers. */
+  private static List<Channel> connections(ClusterStage cluster) {
+    return Stream.concat(
+            cluster.portals().server().listSessions().stream().map(Session::channel),
+            PeerTraffic.connections(cluster.peers().server(), cluster.peers().links()))
+        .toList();
   }
 
   private @Nullable ServiceReporter reporter(NodeSettings settings) throws SetupException {
@@ -197,8 +209,14 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         own.portals().stream().map(portal -> HostPort.parse(portal).host()).toList());
   }
 
-  /** This server's link to the others; empty on loopback, and until it is a member. */
+  /**
+   * This server's link to the others. Unless it is simulated, it is empty on loopback, and until
+   * the server is a member.
+   */
   Optional<OwnLink> ownLink() {
+    if (link.speed() > 0) {
+      return Optional.of(link);
+    }
     if (!hasLookedForLink) {
       for (Member member : membership.members()) {
         if (member.id().equals(self)) {

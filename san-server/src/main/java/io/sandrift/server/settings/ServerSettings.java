@@ -675,7 +675,7 @@ public final class ServerSettings {
           "load.simulated-link",
           SettingType.count("Mbit/s", 0, 10_000),
           0,
-          "For demos and tests: sends to hosts only this fast, in equal shares; 0: no limit.");
+          "For demos and tests: sends to hosts and other servers together only this fast; 0: no limit.");
 
   public static final Setting<String> MONITOR_ADDRESS =
       declare(

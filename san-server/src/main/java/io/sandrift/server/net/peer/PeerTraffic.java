@@ -1,6 +1,7 @@
 package io.sandrift.server.net.peer;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,9 +25,13 @@ public final class PeerTraffic extends ChannelDuplexHandler implements AutoClose
   /** Counts on all connections that this server has now. */
   public static PeerTraffic of(PeerServer server, PeerLinks links) {
     PeerTraffic traffic = new PeerTraffic();
-    Stream.concat(server.channels().stream(), links.channels().stream())
-        .forEach(channel -> channel.pipeline().addFirst(traffic));
+    connections(server, links).forEach(channel -> channel.pipeline().addFirst(traffic));
     return traffic;
+  }
+
+  /** All connections with other servers, whichever side has opened them. */
+  public static Stream<Channel> connections(PeerServer server, PeerLinks links) {
+    return Stream.concat(server.channels().stream(), links.channels().stream());
   }
 
   /** The bytes received, and those sent. */

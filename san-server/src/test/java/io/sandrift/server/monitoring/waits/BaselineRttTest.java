@@ -35,7 +35,7 @@ class BaselineRttTest {
   }
 
   private static ConnectionCounts connection(String address, long leastMillis) {
-    TcpState tcp = new TcpState(0, 0, 0, 0, 0, 0, 0, 1000 * leastMillis, 0, 0, 0);
+    TcpState tcp = new TcpState(0, 0, 0, 0, 0, 0, 0, 0, 1000 * leastMillis, 0, 0, 0);
     return new ConnectionCounts(address, tcp, false, false, ConnectionCounts.NONE.echo(), 0, 0, 0);
   }
 }

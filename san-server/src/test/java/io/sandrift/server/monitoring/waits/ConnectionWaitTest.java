@@ -102,7 +102,7 @@ class ConnectionWaitTest {
     ConnectionCounts before =
         new ConnectionCounts(
             "",
-            new TcpState(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
+            new TcpState(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
             false,
             false,
             new RoundTripEstimator.Totals(0, 0),
@@ -112,6 +112,7 @@ class ConnectionWaitTest {
     TcpState tcp =
         new TcpState(
             1_000_000,
+            0,
             segments,
             1000 * segments,
             unsent,
