@@ -1,4 +1,4 @@
-"""Machines in network namespaces, for lost-leader, machine-life and disks."""
+"""Machines in network namespaces, for gain, lost-leader and machine-life."""
 import contextlib
 import http.client
 import json

@@ -133,6 +133,12 @@ def limit_towards(machine, rate):
     sh(f"tc qdisc replace dev {machine}-lan root tbf rate {rate} burst 32k latency 200ms")
 
 
+def limit_link(machine, rate):
+    """Slows down both directions. Packets queue, and aren't dropped."""
+    limit = f"root tbf rate {rate} burst 128k limit 8m"
+    sh(f"tc qdisc replace dev {machine}-lan {limit} && tc -n {machine} qdisc replace dev lan {limit}")
+
+
 def cable(machine, net, state):
     sh(f"ip link set {machine}-{net} {state}")
 

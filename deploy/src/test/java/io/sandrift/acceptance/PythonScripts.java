@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the scripts in {@code src/test/python} that make drives of their own. */
+/** Runs the scripts in {@code src/test/python} that make drives or networks of their own. */
 public final class PythonScripts {
   private PythonScripts() {}
 
-  /** Skips the test unless this machine can run them. */
+  /** Skips the test unless this machine can make drives. */
   public static void requireDrives() throws Exception {
     assumeTrue(
         Files.isWritable(Path.of("/dev/fuse"))
@@ -26,6 +26,38 @@ public final class PythonScripts {
     Program.IP.require();
     Program.XFSPROGS.require();
     Program.E2FSPROGS.require();
+  }
+
+  /** Skips the test unless this machine can make network namespaces. */
+  public static void requireNamespaces() throws Exception {
+    assumeTrue(
+        Tool.run(
+                    Duration.ofMinutes(1),
+                    "unshare",
+                    "--net",
+                    "--pid",
+                    "--mount-proc",
+                    "--fork",
+                    "true")
+                .exitCode()
+            == 0,
+        "needs root");
+    Program.PYTHON.require();
+    Program.IP.require();
+    Program.NFT.require();
+  }
+
+  /**
+   * Runs a script that uses {@code machines.py}, and fails unless it passes.
+   *
+   * @param script its name and arguments, separated by spaces
+   */
+  public static void runOnMachines(String script) throws Exception {
+    Tool.Result result =
+        Tool.run(Duration.ofMinutes(20), ("python3 -B src/test/python/" + script).split(" "));
+
+    System.out.println(result.output());
+    result.expectSuccess();
   }
 
   /**

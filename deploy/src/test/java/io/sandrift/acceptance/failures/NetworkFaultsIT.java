@@ -3,7 +3,7 @@ package io.sandrift.acceptance.failures;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.Proofs;
-import io.sandrift.acceptance.Tool;
+import io.sandrift.acceptance.PythonScripts;
 import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
 import java.time.Duration;
@@ -29,21 +29,7 @@ class NetworkFaultsIT {
 
   @BeforeAll
   static void requireNamespaces() throws Exception {
-    assumeTrue(
-        Tool.run(
-                    Duration.ofMinutes(1),
-                    "unshare",
-                    "--net",
-                    "--pid",
-                    "--mount-proc",
-                    "--fork",
-                    "true")
-                .exitCode()
-            == 0,
-        "needs root");
-    Program.PYTHON.require();
-    Program.IP.require();
-    Program.NFT.require();
+    PythonScripts.requireNamespaces();
   }
 
   private static final List<String> COURSES =
@@ -73,21 +59,13 @@ class NetworkFaultsIT {
         Proofs.sampleOrAll(List.of("5 1 joins"), List.of("20 2 joins returns freezes is-needed"))
             .get(0);
 
-    run("slow_witness.py " + steps);
+    PythonScripts.runOnMachines("slow_witness.py " + steps);
   }
 
   @ParameterizedTest
   @Timeout(1500)
   @MethodSource("courses")
   void hostsWorkOnAndAnAlertNamesTheLink(String steps) throws Exception {
-    run(steps);
-  }
-
-  private static void run(String steps) throws Exception {
-    Tool.Result result =
-        Tool.run(Duration.ofMinutes(20), ("python3 -B src/test/python/" + steps).split(" "));
-
-    System.out.println(result.output());
-    result.expectSuccess();
+    PythonScripts.runOnMachines(steps);
   }
 }
