@@ -117,10 +117,11 @@ final class StoryScene {
   private DemoServer logIn(HostPort group) throws IOException, InterruptedException {
     await("all servers to run", () -> cluster.admins().size() == cluster.servers().size());
     setPolicy(CROWDING);
+    // Further partitions would stay empty, and take time to create.
     cluster.create(
         volumes,
         (long) VerifyingHost.BLOCKS * VerifyingHost.SPACING_BYTES,
-        Map.of("serviceClass", SCRATCH));
+        Map.of("serviceClass", SCRATCH, "partitions", VerifyingHost.BLOCKS));
     await("a server to take the hosts", () -> admin.intake(SCRATCH).isPresent());
     String intake = admin.intake(SCRATCH).orElse("");
     DemoServer crowded =

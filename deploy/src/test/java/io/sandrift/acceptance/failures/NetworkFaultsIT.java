@@ -1,12 +1,9 @@
 package io.sandrift.acceptance.failures;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.PythonScripts;
-import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
