@@ -49,7 +49,7 @@ class StoryIT {
 
   @Test
   @Order(1)
-  void theServersRecordWhatAMoveGained() throws Exception {
+  void theServersRecordWhatAMoveShouldDoToTheLinksAndWhatItGained() throws Exception {
     String session =
         await()
             .atMost(DEADLINE)
@@ -59,6 +59,7 @@ class StoryIT {
             .until(StoryIT::sessionThatGained, found -> !found.isEmpty());
 
     assertThat(Sandrift.runHere(demo.admin(), 0, "session show " + session))
+        .contains("expected: demand on the busiest link falls")
         .containsPattern("gain: from [0-9.]+ MB/s .* to [0-9.]+ MB/s");
   }
 
