@@ -109,8 +109,9 @@ def main() -> bool:
     is_apart = options.networks == "separate"
     # Only the links should limit the hosts, and not six optimizing compilers on the same processors.
     os.environ.setdefault("SANDRIFT_JAVA_OPTS", "-Xmx500m -XX:TieredStopAtLevel=1")
-    # A virtual interface reports 10 Gbit/s, whatever its limit is.
-    os.environ["SANDRIFT_LOAD_NETWORK_SPEED"] = str(MBIT)
+    if not is_apart:
+        # A virtual interface reports 10 Gbit/s, whatever its limit is.
+        os.environ["SANDRIFT_LOAD_NETWORK_SPEED"] = str(MBIT)
     with network("abc", options) as machines:
         shell(f"cc -O2 -o host {LIB}/limit/host.c -liscsi; cc -O2 -o load {LIB}/limit/load.c -liscsi")
         cluster = CrowdedCluster(machines, is_apart)
