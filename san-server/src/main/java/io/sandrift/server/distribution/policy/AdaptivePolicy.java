@@ -539,6 +539,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       if (gives
           && isLoaded
           && !server.isLimitedByLink()
+          && !server.hadAFullLink(now)
           && !done.contains(server)
           && !server.isHeld(now)
           && !server.isResting(now)

@@ -98,6 +98,7 @@ final class LoadEstimate {
   private int above;
   private int below;
   private int fullWindows;
+  private Instant fullAt = Instant.EPOCH;
   private Map<String, Double> weights = Map.of();
   private @Nullable Trial trial;
   private Instant heldUntil = Instant.EPOCH;
@@ -212,6 +213,7 @@ final class LoadEstimate {
     above = known && smoothedPressure > hotAbove ? above + 1 : 0;
     below = known && smoothedPressure < coldBelow ? below + 1 : 0;
     fullWindows = sample().hasFullLink() ? fullWindows + 1 : 0;
+    fullAt = fullWindows > 0 ? now : fullAt;
     isStuck &= smoothedPressure > mean && hasWaits();
     switch (temperature) {
       case NORMAL -> {
@@ -320,6 +322,14 @@ final class LoadEstimate {
         && !isImpaired()
         && (link.isFull()
             || (load.pressure().largest() == Part.NETWORK && link.share() >= sample().network()));
+  }
+
+  /**
+   * Whether its smoothed pressure may still come from waits for a full link. Those are many times
+   * the usual pressures, so they take several smoothing times to fade.
+   */
+  boolean hadAFullLink(Instant now) {
+    return now.isBefore(fullAt.plus(rules.smoothing().multipliedBy(4)));
   }
 
   /** Whether that link has been full for some windows, or much busier than the other servers. */
