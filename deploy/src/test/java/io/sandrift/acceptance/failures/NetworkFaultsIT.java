@@ -1,6 +1,5 @@
 package io.sandrift.acceptance.failures;
 
-
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.PythonScripts;
 import io.sandrift.load.Seeds;

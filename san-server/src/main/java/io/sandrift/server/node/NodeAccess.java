@@ -26,6 +26,7 @@ import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cache.CatalogCache;
+import io.sandrift.volume.catalog.Locality;
 import java.util.List;
 import java.util.Objects;
 
@@ -105,9 +106,9 @@ record NodeAccess(
     ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
     qos.findCopyingBy(
         (volume, initiator) ->
-            AttachmentName.isOwnClient(initiator)
-                || imports.cached(volume).isPresent()
-                || access.isPass(volume, initiator));
+            (Locality.chosenFor(volume) == Locality.AUTO && AttachmentName.isOwnClient(initiator))
+                || imports.cached(volume.id()).isPresent()
+                || access.isPass(volume.id(), initiator));
     return new NodeAccess(
         authentication,
         AccessDefaults.of(settings.get(ServerSettings.ACCESS_OPEN), authentication, secret),

@@ -2,11 +2,10 @@ package io.sandrift.volume.balance;
 
 import io.sandrift.load.link.Link;
 import io.sandrift.load.membership.ServerId;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Bounds one batch of copies that follow their sessions, and sets its rate. Batches are short, so
@@ -26,18 +25,22 @@ public final class CopyBatch {
   /** A server begins no further copy once it sends or receives this much. */
   private static final double MAX_BYTES = 1L << 30;
 
-  /** The same for a full link, as the time that its share takes. */
+  /** The same while a link is full, as the time that its share takes. */
   private static final double MAX_SECONDS = 20;
 
   private static final int MAX_MOVES = 512;
 
-  private final Map<ServerId, Link> links;
+  private final double maxBytes;
   private final Map<ServerId, Long> sent = new HashMap<>();
   private final Map<ServerId, Long> received = new HashMap<>();
   private int moves;
 
   CopyBatch(Map<ServerId, Link> links) {
-    this.links = links;
+    // All senders get the same rate, so none may have more to send than the slowest link takes.
+    this.maxBytes =
+        links.keySet().stream()
+            .mapToDouble(server -> MAX_SECONDS * share(server, links))
+            .reduce(MAX_BYTES, Math::min);
   }
 
   boolean isEmpty() {
@@ -45,11 +48,11 @@ public final class CopyBatch {
   }
 
   boolean hasSpaceFor(ServerId receiver) {
-    return moves < MAX_MOVES && received.getOrDefault(receiver, 0L) < maxBytes(receiver);
+    return moves < MAX_MOVES && received.getOrDefault(receiver, 0L) < maxBytes;
   }
 
   boolean hasSpaceFrom(ServerId sender) {
-    return moves < MAX_MOVES && sent.getOrDefault(sender, 0L) < maxBytes(sender);
+    return moves < MAX_MOVES && sent.getOrDefault(sender, 0L) < maxBytes;
   }
 
   void add(ServerId sender, ServerId receiver, long bytes) {
@@ -58,28 +61,30 @@ public final class CopyBatch {
     moves++;
   }
 
-  private double maxBytes(ServerId server) {
-    return Math.min(MAX_BYTES, MAX_SECONDS * share(server, links));
-  }
-
   /**
    * The bytes per second at which each primary sends its copies of a batch, whatever hosts wait
    * for. It is 0 unless the batch follows sessions over a full link; the copies then yield to
    * hosts.
    */
   public static long rateOf(List<ReplicaMove> batch, Map<ServerId, Link> links) {
-    Map<ServerId, Set<ServerId>> senders = new HashMap<>();
-    double rate = Double.POSITIVE_INFINITY;
-    for (ReplicaMove move : batch) {
-      if (move.goal() == ReplicaMove.Goal.LOCALITY) {
-        ServerId primary = move.copy().replicas().get(0);
-        Set<ServerId> its = senders.computeIfAbsent(move.to().server(), first -> new HashSet<>());
-        its.add(primary);
-        rate = Math.min(rate, share(primary, links));
-        rate = Math.min(rate, share(move.to().server(), links) / its.size());
-      }
-    }
-    return Double.isInfinite(rate) ? 0 : Math.round(rate);
+    CopyBatch sums = new CopyBatch(links);
+    batch.stream()
+        .filter(move -> move.goal() == ReplicaMove.Goal.LOCALITY)
+        .forEach(
+            move ->
+                sums.add(
+                    move.copy().replicas().get(0),
+                    move.to().server(),
+                    Math.max(1, move.copy().bytes())));
+    double seconds = Math.max(secondsFor(sums.sent, links), secondsFor(sums.received, links));
+    return seconds == 0 ? 0 : Math.round(Collections.max(sums.sent.values()) / seconds);
+  }
+
+  /** How long the busiest full link needs for its bytes; 0 if no link is full. */
+  private static double secondsFor(Map<ServerId, Long> bytes, Map<ServerId, Link> links) {
+    return bytes.entrySet().stream()
+        .mapToDouble(each -> each.getValue() / share(each.getKey(), links))
+        .reduce(0, Math::max);
   }
 
   /** In bytes per second; infinite unless the link is full. */

@@ -29,7 +29,8 @@ public enum Locality {
     return members.stream().allMatch(member -> chosenFor(member) == STRIPED) ? STRIPED : SHARED;
   }
 
-  private static Locality chosenFor(Volume volume) {
+  /** The locality that is set for a volume, whatever its relatives have. */
+  public static Locality chosenFor(Volume volume) {
     return valueOf(volume.live().locality().toUpperCase(Locale.ROOT));
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution.policy;
 
+import io.sandrift.load.link.Following;
 import io.sandrift.load.link.Link;
 import io.sandrift.load.link.LinkCost;
 import io.sandrift.load.link.SessionTraffic;
@@ -44,6 +45,9 @@ final class LinkForecast {
   /** A session waits for a full link if this share of its bytes or more cross it. */
   private static final double CROSSING = 0.2;
 
+  /** A share of a link that is worth waiting for. */
+  private static final double MUCH_LEAVING = 0.1;
+
   /** A session at a server, with the traffic that it asks for. */
   record Demand(SessionLoad session, ServerId server, SessionTraffic traffic) {
 
@@ -77,6 +81,11 @@ final class LinkForecast {
   private final Map<String, Demand> demands = new HashMap<>();
   private final Map<ServerId, Integer> sessions = new HashMap<>();
 
+  /**
+   * The traffic that each link will lose once data have followed the sessions that have left it.
+   */
+  private final Map<ServerId, Traffic> leaving = new HashMap<>();
+
   /** The most that a full link carries, if the reported speeds can't be trusted; otherwise 0. */
   private double provenSpeed;
 
@@ -106,11 +115,32 @@ final class LinkForecast {
     expected.replaceAll(
         (server, rest) -> new Traffic(Math.max(0, rest.received()), Math.max(0, rest.sent())));
 
+    measured.forEach(this::noteDataLeftBehind);
     withHiddenDemand(measured)
         .forEach(each -> demands.merge(each.session.session(), each, LinkForecast::newer));
     moved.forEach((session, to) -> demands.computeIfPresent(session, (same, its) -> its.at(to)));
     demands.values().forEach(each -> add(each.settledCost(), 1));
     demands.values().forEach(each -> sessions.merge(each.server, 1, Integer::sum));
+  }
+
+  private void noteDataLeftBehind(Demand demand) {
+    if (demand.traffic.following() == Following.COPIES) {
+      LinkCost now = demand.costNow();
+      LinkCost settled = demand.settledCost();
+      for (ServerId server : now.servers()) {
+        if (has(server) && !server.equals(demand.server)) {
+          leaving.merge(server, on(now, server).minus(on(settled, server)), Traffic::plus);
+        }
+      }
+    }
+  }
+
+  /**
+   * Whether data are still leaving a server. Its sessions then wait for traffic that will end, and
+   * seem to want more than they do.
+   */
+  boolean isBeingRelieved(ServerId server) {
+    return leaving.getOrDefault(server, Traffic.NONE).busier() > MUCH_LEAVING * speed(server);
   }
 
   private List<Demand> withHiddenDemand(List<Demand> measured) {

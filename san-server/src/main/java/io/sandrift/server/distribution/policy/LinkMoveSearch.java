@@ -134,7 +134,10 @@ final class LinkMoveSearch {
     }
     servers.forEach(server -> samples.putIfAbsent(server.load().server(), server.sample()));
     LinkForecast forecast = new LinkForecast(samples.values(), moved);
-    sources.removeIf(server -> !forecast.has(server.load().server()));
+    sources.removeIf(
+        server ->
+            !forecast.has(server.load().server())
+                || forecast.isBeingRelieved(server.load().server()));
     List<LoadEstimate> linked =
         servers.stream().filter(server -> forecast.has(server.load().server())).toList();
     Comparator<LoadEstimate> emptiestFirst =

@@ -43,7 +43,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   private long measuredNanos = System.nanoTime();
   private volatile long guaranteedIops;
   private volatile List<NeighbourLimit> lowered = List.of();
-  private volatile BiPredicate<VolumeId, String> isCopying = (volume, initiator) -> false;
+  private volatile BiPredicate<Volume, String> isCopying = (volume, initiator) -> false;
 
   /**
    * @param volumes finds a target's volume in memory
@@ -110,7 +110,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
    * Sets the test for whether an initiator only copies a volume, as an import or an export does. It
    * must not block.
    */
-  public void findCopyingBy(BiPredicate<VolumeId, String> isCopying) {
+  public void findCopyingBy(BiPredicate<Volume, String> isCopying) {
     this.isCopying = isCopying;
   }
 
@@ -123,8 +123,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
     MountedVolume here = volume == null ? null : mounted.get(volume.status().target().value());
     return volume == null || here == null
         ? 0
-        : (int)
-            here.initiators().stream().filter(each -> !isCopying.test(volume.id(), each)).count();
+        : (int) here.initiators().stream().filter(each -> !isCopying.test(volume, each)).count();
   }
 
   /** The sum of the minimums of the volumes that have sessions here. */

@@ -91,6 +91,14 @@ class LinkMovesTest {
   }
 
   @Test
+  void aServerGivesNoMoreSessionsWhileTheDataOfOthersAreLeavingIt() {
+    add(12, "a", 0, 100, Following.COPIES);
+    sessions.replaceAll(each -> sessions.indexOf(each) < 4 ? each.at(Loads.id("b")) : each);
+
+    assertThat(destinations()).isEmpty();
+  }
+
+  @Test
   void aMoveSaysWhatHasToBeCopiedForItsGain() {
     add(12, "a", 0, 100, Following.COPIES);
 
