@@ -125,7 +125,7 @@ record AdminRequests(HostPort admin) {
   }
 
   /** The servers that are saturated or impaired, in words. */
-  List<String> overloadedServers() throws IOException {
+  private List<String> overloadedServers() throws IOException {
     List<String> overloadedServers = new ArrayList<>();
     for (ServerLoadView server : get("/v1/load", LoadView.class).servers()) {
       if (server.impairment() != null) {

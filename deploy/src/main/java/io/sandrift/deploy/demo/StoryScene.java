@@ -52,7 +52,9 @@ final class StoryScene {
   /** With the measuring before it, longer than the servers take to measure the moves' gain. */
   private static final Duration READING = Duration.ofSeconds(5);
 
-  private static final Duration SETTLING_TIMEOUT = Duration.ofSeconds(12);
+  /** Long enough for the data to follow the moved hosts. */
+  private static final Duration SETTLING_TIMEOUT = Duration.ofSeconds(45);
+
   private static final Duration RESTART_DELAY = Duration.ofSeconds(3);
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
@@ -164,13 +166,14 @@ final class StoryScene {
     setPolicy(BALANCING);
     narrator.say("It watches the load for about ten seconds, and then decides by itself.");
     await("the first move", () -> hosts.tally.moves.sum() > 0);
+    narrator.detail("Their data follow them, so that the old server has less to forward.");
     // On a busy machine, the hosts may never get all they ask for. The sentence then says so.
     Polling.within(
         SETTLING_TIMEOUT,
         () -> {
           double mbits = hosts.measureMbits(SHORT_MEASUREMENT);
           showPlaces();
-          return mbits >= ENOUGH_SHARE * hosts.askedMbits() && admin.overloadedServers().isEmpty();
+          return mbits >= ENOUGH_SHARE * hosts.askedMbits();
         });
     double after = measure(MIN_GAIN * before, "the moves have gained too little");
     showPlaces();
