@@ -668,7 +668,7 @@ public final class ServerSettings {
           "load.network-speed",
           SettingType.count("Mbit/s", 0, 10_000_000),
           0,
-          "Speed of this server's network link; 0: as its interface reports it, or as measured.");
+          "Speed of this server's link to its hosts; 0: as its interface reports it, or as measured.");
 
   public static final Setting<Integer> LOAD_SIMULATED_LINK =
       declare(

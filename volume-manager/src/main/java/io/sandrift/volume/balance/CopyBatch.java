@@ -93,7 +93,8 @@ public final class CopyBatch {
     if (link == null || !link.isFull()) {
       return Double.POSITIVE_INFINITY;
     }
-    double speed = link.isSpeedSet() ? link.speed() : link.traffic().busier();
-    return Math.max(MIN_RATE, SHARE_OF_A_FULL_LINK * speed);
+    return link.isSpeedSet()
+        ? SHARE_OF_A_FULL_LINK * link.speed()
+        : Math.max(MIN_RATE, SHARE_OF_A_FULL_LINK * link.traffic().busier());
   }
 }

@@ -16,7 +16,7 @@ final class LinkSampler {
   private Traffic traffic = Traffic.NONE;
 
   /**
-   * @param setBitsPerSecond the speed that an administrator has set; 0 if none has
+   * @param setBitsPerSecond the speed that is set for the link to the hosts; 0 if none is
    */
   LinkSampler(long setBitsPerSecond) {
     this.setBitsPerSecond = setBitsPerSecond;
@@ -34,7 +34,7 @@ final class LinkSampler {
             Math.max(0, counted.get(0) - before.get(0)) / seconds,
             Math.max(0, counted.get(1) - before.get(1)) / seconds);
     traffic = traffic.plus(now.minus(traffic).times(ServerSampler.SMOOTHING));
-    boolean isSet = setBitsPerSecond > 0;
+    boolean isSet = setBitsPerSecond > 0 && link.carriesHosts();
     return new Link(
         traffic,
         (isSet ? setBitsPerSecond : link.speed()) / 8.0,
