@@ -148,7 +148,7 @@ final class LocalitySearch {
    * Hands over the primary roles that load a full link, and returns their number. A role goes to
    * the session's server if that has a copy, and never leaves it.
    */
-  int relieve(FullLinkRelief relief, FollowedVolume volume) {
+  int relieve(FullLinkHandovers links, FollowedVolume volume) {
     ServerId session = Objects.requireNonNull(volume.stay.server());
     double read = volume.stay.readBytes() / volume.partitions();
     double written = volume.stay.writtenBytes() / volume.partitions();
@@ -162,7 +162,7 @@ final class LocalitySearch {
               partition,
               disk ->
                   (!isAtSession || disk.server().equals(session))
-                      && relief.accepts(load.replicas(), disk.server(), session, read, written))) {
+                      && links.accepts(load.replicas(), disk.server(), session, read, written))) {
         volume.handedOff.add(load.partition());
         roles++;
       }

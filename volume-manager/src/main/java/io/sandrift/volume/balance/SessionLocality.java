@@ -84,7 +84,7 @@ final class SessionLocality {
       Function<VolumeId, LocalitySearch> searches,
       boolean mayCopy,
       PlannerRun run) {
-    FullLinkRelief relief = new FullLinkRelief(run.survey.links());
+    FullLinkHandovers links = new FullLinkHandovers(run.survey.links());
     CopyBatch batch = new CopyBatch(run.survey.links());
     for (FollowedVolume volume : wanted) {
       if (volume.stay.seenAt() < run.now) {
@@ -94,7 +94,7 @@ final class SessionLocality {
       search.inventory(volume.partitions()).ifPresent(volume::noteInventory);
       int before = layout.shifts.size();
       if (volume.isHandoverDue(0, run)) {
-        handOver(volume, search, relief, run);
+        handOver(volume, search, links, run);
       }
       if (mayCopy && volume.isCopyingDue(0, run)) {
         copy(volume, search, batch, run);
@@ -105,12 +105,12 @@ final class SessionLocality {
   }
 
   private static void handOver(
-      FollowedVolume volume, LocalitySearch search, FullLinkRelief relief, PlannerRun run) {
+      FollowedVolume volume, LocalitySearch search, FullLinkHandovers links, PlannerRun run) {
     ServerId server = volume.stay.server();
     if (server != null) {
       volume.handedOver(
           volume.locality() == Locality.STRIPED
-              ? search.relieve(relief, volume)
+              ? search.relieve(links, volume)
               : search.handOverTo(server, run.survey.hasFullLink()),
           run.now);
     }

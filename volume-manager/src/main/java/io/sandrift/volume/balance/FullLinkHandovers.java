@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether handing over a partition's primary role takes traffic off a full link. It keeps
  * each link's traffic as it will be after the handovers so far. An instance serves one run.
  */
-final class FullLinkRelief {
+final class FullLinkHandovers {
 
   /** A smaller change, in bytes per second, comes from rounding. */
   private static final double TOLERANCE = 1e-3;
@@ -25,7 +25,7 @@ final class FullLinkRelief {
   private final Map<ServerId, Link> links;
   private final Map<ServerId, Traffic> expected = new HashMap<>();
 
-  FullLinkRelief(Map<ServerId, Link> links) {
+  FullLinkHandovers(Map<ServerId, Link> links) {
     this.links = links;
     links.forEach((server, link) -> expected.put(server, link.traffic()));
   }
@@ -84,7 +84,7 @@ final class FullLinkRelief {
     if (link == null || link.isFull()) {
       return false;
     }
-    return link.isSpeedSet() && full.isSpeedSet()
+    return (link.isSpeedSet() && full.isSpeedSet())
         ? bytes / link.speed() < onFull / full.speed()
         : bytes < onFull;
   }
