@@ -77,7 +77,13 @@ public final class CopyBatch {
                     move.to().server(),
                     Math.max(1, move.copy().bytes())));
     double seconds = Math.max(secondsFor(sums.sent, links), secondsFor(sums.received, links));
-    return seconds == 0 ? 0 : Math.round(Collections.max(sums.sent.values()) / seconds);
+    if (seconds == 0) {
+      return 0;
+    }
+    return Math.round(
+        sums.sent.keySet().stream()
+            .mapToDouble(sender -> share(sender, links))
+            .reduce(Collections.max(sums.sent.values()) / seconds, Math::min));
   }
 
   /** How long the busiest full link needs for its bytes; 0 if no link is full. */
