@@ -30,14 +30,16 @@ public final class CopyBatch {
 
   private static final int MAX_MOVES = 512;
 
-  private final double maxBytes;
+  private final Map<ServerId, Link> links;
+  private final double maxSent;
   private final Map<ServerId, Long> sent = new HashMap<>();
   private final Map<ServerId, Long> received = new HashMap<>();
   private int moves;
 
   CopyBatch(Map<ServerId, Link> links) {
+    this.links = links;
     // All senders get the same rate, so none may have more to send than the slowest link takes.
-    this.maxBytes =
+    this.maxSent =
         links.keySet().stream()
             .mapToDouble(server -> MAX_SECONDS * share(server, links))
             .reduce(MAX_BYTES, Math::min);
@@ -48,11 +50,13 @@ public final class CopyBatch {
   }
 
   boolean hasSpaceFor(ServerId receiver) {
-    return moves < MAX_MOVES && received.getOrDefault(receiver, 0L) < maxBytes;
+    return moves < MAX_MOVES
+        && received.getOrDefault(receiver, 0L)
+            < Math.min(MAX_BYTES, MAX_SECONDS * share(receiver, links));
   }
 
   boolean hasSpaceFrom(ServerId sender) {
-    return moves < MAX_MOVES && sent.getOrDefault(sender, 0L) < maxBytes;
+    return moves < MAX_MOVES && sent.getOrDefault(sender, 0L) < maxSent;
   }
 
   void add(ServerId sender, ServerId receiver, long bytes) {
