@@ -25,7 +25,6 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
-import io.sandrift.volume.partition.PartitionState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -214,6 +213,19 @@ final class MeasuredNode implements MeasuredServer {
         target != null && isActive && needsData ? dataOf(target) : null);
   }
 
+  /** A moving partition has an extra copy for some seconds, which is about to be dropped. */
+  private static DataSpread spreadOf(HostedLineage lineage) {
+    int copies = lineage.spec().replicas();
+    return DataSpread.of(
+        lineage.map().entries().stream()
+            .map(
+                entry ->
+                    entry.inSync().size() > copies
+                        ? entry.replicas().subList(0, copies)
+                        : entry.inSync())
+            .toList());
+  }
+
   private MeasuredSession.@Nullable Data dataOf(String target) {
     return targets
         .lineageOf(target)
@@ -221,10 +233,7 @@ final class MeasuredNode implements MeasuredServer {
         .map(
             lineage ->
                 new MeasuredSession.Data(
-                    DataSpread.of(
-                            lineage.map().entries().stream().map(PartitionState::inSync).toList())
-                        .shortened(self, LISTED_HOLDERS),
-                    load.following(lineage)))
+                    spreadOf(lineage).shortened(self, LISTED_HOLDERS), load.following(lineage)))
         .orElse(null);
   }
 }

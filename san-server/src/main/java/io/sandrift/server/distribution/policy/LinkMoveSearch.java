@@ -205,7 +205,15 @@ final class LinkMoveSearch {
   /** Full links carry equally much, so only their waits over some time tell them apart. */
   private static boolean isLessCrowded(LoadEstimate to, LoadEstimate from) {
     return (to.smoothedPressure() < 1 && !to.sample().hasFullLink())
-        || from.smoothedPressure() > MUCH_MORE_PRESSURE * to.smoothedPressure();
+        || from.smoothedPressure() > MUCH_MORE_PRESSURE * to.smoothedPressure()
+        || waitsMuchLonger(from.sample(), to.sample());
+  }
+
+  /** The pressure misses the waits of small writes that queue at a switch. */
+  private static boolean waitsMuchLonger(Sample crowded, Sample other) {
+    return crowded.sessions() > other.sessions() + 1
+        && crowded.outstanding() * other.operationsPerSecond()
+            > MUCH_MORE_PRESSURE * other.outstanding() * crowded.operationsPerSecond();
   }
 
   private Optional<Found> evaluate(
