@@ -56,6 +56,12 @@ final class MeasuredNode implements MeasuredServer {
   /** A session's command count, and for how many samples it hasn't changed. */
   private record Commands(long count, int idleSamples) {}
 
+  /** A link of unknown speed may seem idle for a moment while its sessions move. */
+  private static final int CALM_SAMPLES = 30;
+
+  /** The samples since a link was last busy. Confined to {@code load-monitor}. */
+  private int calmSamples = CALM_SAMPLES;
+
   /** At the last sample. Confined to {@code load-monitor}. */
   private Map<Session, Commands> lastCommands = Map.of();
 
@@ -92,13 +98,14 @@ final class MeasuredNode implements MeasuredServer {
         load.get().alive().stream()
             .map(MeasuredNode::linkOf)
             .anyMatch(its -> its != null && its.isBusy());
+    calmSamples = isAnyLinkBusy ? 0 : Math.min(CALM_SAMPLES, calmSamples + 1);
     for (Session session : portals.server().listSessions()) {
       if (!session.identity().isDiscovery()) {
         long count = session.counters().commands();
         Commands last = lastCommands.getOrDefault(session, new Commands(0, ACTIVE_SAMPLES));
         int idle = count == last.count() ? Math.min(ACTIVE_SAMPLES, last.idleSamples() + 1) : 0;
         commands.put(session, new Commands(count, idle));
-        measured.add(session(session, idle < ACTIVE_SAMPLES, isAnyLinkBusy));
+        measured.add(session(session, idle < ACTIVE_SAMPLES, calmSamples < CALM_SAMPLES));
       }
     }
     lastCommands = commands;
