@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id a number, counted up over the cluster's life
  * @param plan the plan; the reversed plan while it is being undone
- * @param bytesPerSecond the limit on the combined copy rate of its moves; 0 for no limit
+ * @param bytesPerSecond the limit on the combined copy rate of its moves; 0 for no limit. But see
+ *     {@link #hasSteadyRate}
  * @param by the user who started it
  * @param ended when it ended; null before
  * @param note describes the failure or the outcome in words; may be empty
@@ -29,6 +30,9 @@ public record PlanRecord(
   /** Who runs the data planner's plans. No user can have this name. */
   public static final String PLANNER = "the planner";
 
+  /** The note of a planner's plan whose rate has become an ordinary limit. */
+  private static final String RATE_SET_BY_HAND = "an administrator has set its rate";
+
   public PlanRecord {
     Objects.requireNonNull(plan, "plan");
     Objects.requireNonNull(state, "state");
@@ -45,9 +49,18 @@ public record PlanRecord(
         id, plan, next, bytesPerSecond, by, created, next.isOver() ? now : null, newNote, version);
   }
 
-  /** Returns a copy with another rate. */
+  /**
+   * Whether the planner has set the rate. Each server then sends at that rate, and doesn't yield to
+   * hosts. A plan that an administrator has limited or is taking back has a note, and yields again.
+   */
+  public boolean hasSteadyRate() {
+    return bytesPerSecond > 0 && by.equals(PLANNER) && note.isEmpty();
+  }
+
+  /** Returns a copy with the rate limit that an administrator has set. */
   public PlanRecord at(long newBytesPerSecond) {
-    return new PlanRecord(id, plan, state, newBytesPerSecond, by, created, ended, note, version);
+    String newNote = by.equals(PLANNER) ? RATE_SET_BY_HAND : note;
+    return new PlanRecord(id, plan, state, newBytesPerSecond, by, created, ended, newNote, version);
   }
 
   /** Returns a copy with other moves. */

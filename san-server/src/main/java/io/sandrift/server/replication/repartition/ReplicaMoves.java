@@ -60,7 +60,7 @@ final class ReplicaMoves {
       if (plan.state().isMoving()) {
         double limit = limit(plan);
         plan.plan().moves().forEach(move -> limits.put(move, limit));
-        if (limit > 0 && Repartitioner.isThePlanners(plan)) {
+        if (plan.hasSteadyRate()) {
           steady.addAll(plan.plan().moves());
         }
       }
@@ -73,7 +73,7 @@ final class ReplicaMoves {
 
   /** The share of a plan's rate for each server that still has data to send. */
   private double limit(PlanRecord plan) {
-    if (plan.bytesPerSecond() == 0 || Repartitioner.isThePlanners(plan)) {
+    if (plan.bytesPerSecond() == 0 || plan.hasSteadyRate()) {
       return (double) plan.bytesPerSecond(); // the planner's rate is for each server
     }
     Set<ServerId> senders = new HashSet<>();

@@ -145,6 +145,17 @@ class RepartitionerTest {
   }
 
   @Test
+  void aLimitThatAnAdministratorSetsOnThePlannersPlanYieldsToHosts() {
+    long id = a.repartitioner.runForPlanner(plan(PlanRequest.removing(a.id)), SLOW).orElseThrow();
+    assertThat(a.repartitioner.history()).singleElement().matches(PlanRecord::hasSteadyRate);
+
+    a.repartitioner.rate(id, SLOW / 2);
+    a.repartitioner.pause(id);
+    a.repartitioner.resume(id);
+    assertThat(a.repartitioner.history()).singleElement().matches(its -> !its.hasSteadyRate());
+  }
+
+  @Test
   void aPausedPlanMovesNothingUntilItIsResumed() {
     PlanRecord begun = begun(a, plan(PlanRequest.removing(a.id)), SLOW);
     awaitHolders("ba", "a");
