@@ -223,6 +223,18 @@ class LocalityTest {
   }
 
   @Test
+  void aSmallCopyToAFullLinkDoesNotUnleashTheOtherCopiesOfItsBatch() {
+    fill(B, new Traffic(LINK, LINK));
+    volume(Locality.AUTO, 1024).sessions = List.of(B);
+    volume(Locality.AUTO, 16 << 20);
+    cluster.run(6);
+    List<ReplicaMove> batch =
+        copies().stream().filter(copy -> !copy.copy().replicas().get(0).equals(B)).toList();
+    assertThat(batch).extracting(copy -> copy.to().server()).contains(A, B);
+    assertThat(CopyBatch.rateOf(batch, cluster.links)).isEqualTo((long) LINK / 5);
+  }
+
+  @Test
   void gatheringKeepsEachPartitionInTwoZones() {
     cluster.disks.forEach(disk -> disk.server.zone = "z" + cluster.disks.indexOf(disk) / 2 % 2);
     assertThat(gathered(SMALL).entries())

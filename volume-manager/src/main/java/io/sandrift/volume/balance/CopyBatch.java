@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Bounds one batch of copies that follow their sessions, and sets its rate. Batches are short, so
@@ -84,9 +85,10 @@ public final class CopyBatch {
     if (seconds == 0) {
       return 0;
     }
+    // A full link that gets only a few bytes of the batch must still bound the other copies.
     return Math.round(
-        sums.sent.keySet().stream()
-            .mapToDouble(sender -> share(sender, links))
+        Stream.concat(sums.sent.keySet().stream(), sums.received.keySet().stream())
+            .mapToDouble(server -> share(server, links))
             .reduce(Collections.max(sums.sent.values()) / seconds, Math::min));
   }
 
