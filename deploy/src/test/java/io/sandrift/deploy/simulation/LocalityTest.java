@@ -295,6 +295,34 @@ class LocalityTest {
   }
 
   @Test
+  void aSessionMayReturnToAHomeServerThatWasDrained() {
+    ModelVolume volume = gathered(SMALL);
+    cluster.shifts.clear();
+    cluster.server(A).isDraining = true;
+    volume.sessions = List.of(B);
+    cluster.run(20);
+    cluster.server(A).isDraining = false;
+    cluster.run(5 * MINUTE);
+    assertThat(cluster.shifts).isEmpty();
+  }
+
+  @Test
+  void aNewMasterLetsASessionReturnToItsHomeServer() {
+    ModelVolume volume = gathered(SMALL);
+    cluster.shifts.clear();
+    cluster.server(A).runs = false;
+    volume.sessions = List.of(B);
+    cluster.run(20);
+    cluster.server(A).runs = true;
+    cluster.replaceMaster();
+    cluster.run(5 * MINUTE);
+    assertThat(cluster.shifts).isEmpty();
+
+    cluster.run(8 * MINUTE);
+    assertThat(homeOf(volume)).contains(B);
+  }
+
+  @Test
   void aVolumeThatBecomesSharedIsStripedAgain() {
     ModelVolume volume = gathered(SMALL);
     volume.sessions = List.of(A, B);

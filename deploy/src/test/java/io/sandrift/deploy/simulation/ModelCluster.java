@@ -363,7 +363,7 @@ final class ModelCluster {
     List<ServerReport> reports = new ArrayList<>();
     for (ModelServer server : servers.values()) {
       if (server.runs) {
-        sites.put(server.id, new PlannerInput.Site(server.zone, server.weight, false));
+        sites.put(server.id, new PlannerInput.Site(server.zone, server.weight, server.isDraining));
         reports.add(
             new ServerReport(
                 server.id,

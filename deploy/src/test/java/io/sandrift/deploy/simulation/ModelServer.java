@@ -15,6 +15,7 @@ final class ModelServer {
   final List<ModelVolume> moves = new ArrayList<>();
 
   boolean runs = true;
+  boolean isDraining;
   String zone = "";
   int weight = 1;
 

@@ -58,6 +58,11 @@ public record PlannerInput(
     return links.values().stream().anyMatch(Link::isBusy);
   }
 
+  boolean isAwayOrDraining(ServerId server) {
+    Site site = sites.get(server);
+    return absent.contains(server) || (site != null && site.isDraining());
+  }
+
   /** The servers whose disks may only seem busy; see {@link ServerReport#isDisturbed}. */
   Set<ServerId> disturbed() {
     return reports.stream()

@@ -49,6 +49,8 @@ final class SessionStay {
    * @return whether a new stay has begun
    */
   boolean note(@Nullable ServerId at, VolumeLoad load, Mount mount, PlannerRun run) {
+    // A rolling restart changes the master, which can't know why a session has left its home.
+    boolean isInherited = Double.isNaN(seenAt) && run.now < PlannerRun.SETTLE_SECONDS;
     boolean isNew = !Objects.equals(at, server) || Double.isNaN(seenAt);
     double passed = isNew ? 0 : Math.min(PlannerRun.SETTLE_SECONDS, run.now - seenAt);
     seconds = isNew ? 0 : seconds + passed;
@@ -75,7 +77,7 @@ final class SessionStay {
     }
     if (home == null || home.equals(at)) {
       mayReturnUntil = Double.NEGATIVE_INFINITY;
-    } else if (run.survey.absent().contains(home)) {
+    } else if (isInherited || run.survey.isAwayOrDraining(home)) {
       mayReturnUntil = run.now + TIME_TO_RETURN;
     }
     return isNew;
