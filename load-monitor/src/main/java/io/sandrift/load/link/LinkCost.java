@@ -68,10 +68,4 @@ public record LinkCost(ServerId server, Traffic hosts, Map<ServerId, Traffic> pe
     Traffic traffic = peers.getOrDefault(other, Traffic.NONE);
     return carriesHosts && other.equals(server) ? traffic.plus(hosts) : traffic;
   }
-
-  /** The bytes per second that the session's server exchanges with the others. */
-  public double exchanged() {
-    Traffic own = on(server, false);
-    return own.received() + own.sent();
-  }
 }
