@@ -90,7 +90,7 @@ class RedundancyCommandsIT {
     eventually("audit --kind server", "server-3 was (stopped|lost)");
     assertThat(run(0, "audit -o wide"))
         .containsOnlyOnce("server-3 was")
-        .contains("server-3 isn't running, and keeps");
+        .contains("server-3 come from its copy");
     assertThat(run(4, "server remove server-3")).contains("all the data of lone;");
     assertThat(run(0, "volume recover lone --from server-2 --is-off server-3 --accept-loss --yes"))
         .contains("reads as zeros");
