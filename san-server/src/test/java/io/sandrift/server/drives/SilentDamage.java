@@ -85,12 +85,17 @@ final class SilentDamage {
 
   private static void rot(DriveFile file, Random random) {
     for (long page : pagesOf(file)) {
-      byte[] bytes = read(file, page);
-      if (ExpectedData.hasWrite(bytes) && random.nextInt(8) == 0) {
-        bytes[random.nextInt(PAGE)] ^= (byte) (1 + random.nextInt(255));
-        write(file, page, bytes);
+      if (ExpectedData.hasWrite(read(file, page)) && random.nextInt(8) == 0) {
+        flip(file, page, random.nextInt(PAGE), 1 + random.nextInt(255));
       }
     }
+  }
+
+  /** Inverts some bits of one byte on the drive. */
+  static void flip(DriveFile file, long page, int index, int bits) {
+    byte[] bytes = read(file, page);
+    bytes[index] ^= (byte) bits;
+    write(file, page, bytes);
   }
 
   private static void overwrite(DriveFile file, Checksums checksums, Random random) {

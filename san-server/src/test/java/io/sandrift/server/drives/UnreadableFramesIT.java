@@ -13,9 +13,7 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.partition.PartitionState;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,20 +120,5 @@ class UnreadableFramesIT {
               site.requireNoFailure();
               return condition.getAsBoolean();
             });
-  }
-
-  /** Answers the first choices of a {@link SimulatedSite}: two copies, each on one drive. */
-  @SuppressWarnings("serial")
-  private static final class TwoCopies extends Random {
-    private final ArrayDeque<Integer> first = new ArrayDeque<>(List.of(1, 0, 0));
-
-    TwoCopies() {
-      super(1);
-    }
-
-    @Override
-    public int nextInt(int bound) {
-      return first.isEmpty() ? super.nextInt(bound) : first.poll();
-    }
   }
 }

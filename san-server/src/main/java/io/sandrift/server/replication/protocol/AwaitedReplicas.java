@@ -58,6 +58,12 @@ final class AwaitedReplicas {
     return isRecent(unreadableSince.getOrDefault(new Place(server, view, offset), replica.now()));
   }
 
+  /** Whether a server has reported a read error for a block, and that may yet pass. */
+  boolean hasReadError(ServerId server, long view, long offset) {
+    Long since = unreadableSince.get(new Place(server, view, offset));
+    return since != null && isRecent(since);
+  }
+
   void follow(PartitionState entry) {
     silentSince.keySet().removeIf(server -> !entry.isBehind(server));
   }

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayDeque;
@@ -276,8 +277,8 @@ public final class PrimaryRole {
   }
 
   /**
-   * Repairs those blocks that are unverified, before a write changes a part of them. After that
-   * write, a replica that is out of sync could no longer supply the rest.
+   * Repairs those blocks that are unverified or damaged, before a write changes a part of them.
+   * After that write, a replica that is out of sync could no longer supply the rest.
    *
    * @param reply as for {@link #repair}
    */
@@ -302,10 +303,69 @@ public final class PrimaryRole {
             own -> {
               if (own != null && own.unverifiedSectors() > 0) {
                 repair(blocks.get(0), view, next);
+              } else if (isLostWhole(own)) {
+                repairLost(blocks.get(0), view, next);
               } else {
                 next.end(RequestOutcome.DONE);
               }
             });
+  }
+
+  /** A block that has lost only some sectors has already lost its original checksum too. */
+  private static boolean isLostWhole(@Nullable SalvagedRange block) {
+    return block != null && block.lostSectors() == Range.BLOCK_BYTES / ReadableSectors.BYTES;
+  }
+
+  /** Also replies DONE if no replica has the block, so that hosts can overwrite it in parts. */
+  private void repairLost(Range block, long view, Reply reply) {
+    Request request = admit(since, reply);
+    if (request == null) {
+      return;
+    }
+    ranges.take(
+        block,
+        hold -> {
+          Reply release =
+              outcome -> {
+                ranges.release(hold);
+                request.end(outcome);
+              };
+          if (!isOver) {
+            repairAllViews(block, unread -> judgeRepair(block, view, unread, release));
+          }
+        });
+  }
+
+  private void judgeRepair(Range block, long view, Set<ServerId> unread, Reply reply) {
+    replica
+        .store()
+        .salvage(
+            block,
+            view,
+            own ->
+                reply.end(isLostWhole(own) ? waitFor(unread, block, view) : RequestOutcome.DONE));
+  }
+
+  /**
+   * Decides about a write to a part of a block that is still lost.
+   *
+   * @param unread as {@link RangeRepair#inAllViews} gives them
+   */
+  private RequestOutcome waitFor(Set<ServerId> unread, Range block, long view) {
+    if (unread.contains(replica.self()) && replica.entry().inSync().size() == 1) {
+      return RequestOutcome.FAILED; // the block was found, but no replica in sync has taken it
+    }
+    List<ServerId> others =
+        unread.stream().filter(its -> !its.equals(replica.self()) && mayHaveOwnData(its)).toList();
+    if (others.isEmpty()) {
+      return RequestOutcome.DONE;
+    }
+    List<ServerId> expected =
+        others.stream()
+            .filter(
+                its -> awaited.hasReadError(its, view, block.offset()) || awaited.noteSilent(its))
+            .toList();
+    return expected.isEmpty() ? RequestOutcome.FAILED : RequestOutcome.BUSY;
   }
 
   MissedWrites missedWrites() {
