@@ -5,7 +5,6 @@ import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionMetadata;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -123,10 +122,7 @@ final class PartitionCopier implements AutoCloseable {
     List<Long> numbers = views.keySet().stream().sorted().toList();
     return BlockingReads.await(
         location.disk(),
-        then ->
-            location
-                .extents()
-                .digestViews(unit, numbers, views::get, false, ChecksumKind.COMBINED, then));
+        then -> location.extents().digestViews(unit, numbers, views::get, false, then));
   }
 
   interface Step {

@@ -26,7 +26,6 @@ import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LoggedWrite;
 import io.sandrift.server.store.OtherCopies;
 import io.sandrift.server.store.WritePath;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.log.LogRecord;
@@ -305,18 +304,14 @@ final class DiskReplicaStorage implements ReplicaStorage {
 
   @Override
   public void digestViews(
-      Range range,
-      List<Long> numbers,
-      boolean readsData,
-      ChecksumKind sums,
-      Consumer<@Nullable Digest> then) {
+      Range range, List<Long> numbers, boolean readsData, Consumer<@Nullable Digest> then) {
     if (!isPossible(range) || range.length() != layout.unitBytes()) {
       then.accept(null);
       return;
     }
     store
         .extents()
-        .digestViews(unitAt(range.offset()), numbers, views::view, readsData, sums, digested(then));
+        .digestViews(unitAt(range.offset()), numbers, views::view, readsData, digested(then));
   }
 
   private Consumer<@Nullable List<Long>> digested(Consumer<@Nullable Digest> then) {

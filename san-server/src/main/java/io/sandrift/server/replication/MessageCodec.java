@@ -11,7 +11,6 @@ import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.checksum.BlockChecksum;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.volume.lineage.View;
 import java.util.ArrayList;
@@ -42,7 +41,6 @@ final class MessageCodec {
   private static final int ASK_REPAIR = 13;
 
   private static final int ASK_HISTORY_DIGEST = 24;
-  private static final int ASK_CHECKSUM_DIGEST = 25;
   private static final int ASK_COMPARISON = 26;
 
   private static final int ASK_READ_LEASE = 27;
@@ -50,7 +48,6 @@ final class MessageCodec {
 
   private static final int SYNC = 29;
 
-  private static final int ASK_DATA_DIGEST = 30;
   private static final int ASK_EQUALIZING = 31;
 
   private static final int DURABLE_WRITE = 32;
@@ -64,9 +61,8 @@ final class MessageCodec {
    */
   private static final int COPY_RUN = 41;
 
-  // As ASK_CHECKSUM_DIGEST and ASK_DATA_DIGEST, with the combined checksums.
-  private static final int ASK_COMBINED_DIGEST = 42;
-  private static final int ASK_COMBINED_DATA_DIGEST = 43;
+  private static final int ASK_CHECKSUM_DIGEST = 42;
+  private static final int ASK_DATA_DIGEST = 43;
 
   /** By their number on the wire. */
   private static final List<Message.Clear.Step> STEPS =
@@ -99,7 +95,7 @@ final class MessageCodec {
       WireFields.putEntry(out, open.entry());
       out.writeLong(open.cleared());
       WireFields.putIds(out, open.ids());
-      out.writeBoolean(true); // asks a server of 0.5 for its marks as runs
+      out.writeBoolean(true); // release 0.8 expects this byte
     } else if (message instanceof Message.Skip skip) {
       GrainSetCodec.putRuns(begin(out, SKIP, skip, skip.link()), skip.grains());
     } else if (message instanceof Message.Complete complete) {
@@ -126,7 +122,8 @@ final class MessageCodec {
     } else if (message instanceof Message.AskHistoryDigest ask) {
       WireFields.putRange(begin(out, ASK_HISTORY_DIGEST, ask, ask.link()), ask.grain());
     } else if (message instanceof Message.AskViewDigest ask) {
-      WireFields.putRange(begin(out, kindOf(ask), ask, ask.link()), ask.range());
+      int kind = ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST;
+      WireFields.putRange(begin(out, kind, ask, ask.link()), ask.range());
       WireFields.putList(out, ask.views(), ByteBuf::writeLong);
 
     } else if (message instanceof Message.AskComparison ask) {
@@ -136,13 +133,6 @@ final class MessageCodec {
       WireFields.putEntry(begin(out, SETTLE, settle), settle.entry());
     }
     return out;
-  }
-
-  private static int kindOf(Message.AskViewDigest ask) {
-    if (ask.sums() == ChecksumKind.COMBINED) {
-      return ask.readsData() ? ASK_COMBINED_DATA_DIGEST : ASK_COMBINED_DIGEST;
-    }
-    return ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST;
   }
 
   private static ByteBuf encodeWrite(Message.Write write) {
@@ -242,7 +232,7 @@ final class MessageCodec {
                 WireFields.entry(in),
                 in.readLong(),
                 WireFields.ids(in));
-        in.skipBytes(1); // only a server of 0.5 needs it
+        in.skipBytes(1); // sent for release 0.8
         yield open;
       }
       case SKIP -> new Message.Skip(partition, WireFields.link(in), GrainSetCodec.runs(in));
@@ -266,16 +256,13 @@ final class MessageCodec {
       case ASK_REPAIR -> new Message.AskRepair(partition, WireFields.range(in), in.readLong());
       case ASK_HISTORY_DIGEST ->
           new Message.AskHistoryDigest(partition, WireFields.link(in), WireFields.range(in));
-      case ASK_CHECKSUM_DIGEST, ASK_DATA_DIGEST, ASK_COMBINED_DIGEST, ASK_COMBINED_DATA_DIGEST ->
+      case ASK_CHECKSUM_DIGEST, ASK_DATA_DIGEST ->
           new Message.AskViewDigest(
               partition,
               WireFields.link(in),
               WireFields.range(in),
               WireFields.list(in, ByteBuf::readLong),
-              kind == ASK_DATA_DIGEST || kind == ASK_COMBINED_DATA_DIGEST,
-              kind == ASK_COMBINED_DIGEST || kind == ASK_COMBINED_DATA_DIGEST
-                  ? ChecksumKind.COMBINED
-                  : ChecksumKind.CRC32C);
+              kind == ASK_DATA_DIGEST);
       case ASK_COMPARISON, ASK_EQUALIZING ->
           new Message.AskComparison(partition, WireFields.range(in), kind == ASK_EQUALIZING);
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));

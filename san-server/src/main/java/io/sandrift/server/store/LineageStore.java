@@ -7,7 +7,6 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.CompressedSlotException.Fallback;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.index.UnitMap;
@@ -530,10 +529,8 @@ public final class LineageStore implements Stage, ExtentUsage {
       List<Long> numbers,
       LongFunction<@Nullable View> views,
       boolean readsData,
-      ChecksumKind sums,
       Consumer<@Nullable List<Long>> then) {
-    digest(
-        unit, () -> new UnitDigests(records, unit).ofViews(numbers, views, readsData, sums), then);
+    digest(unit, () -> new UnitDigests(records, unit).ofViews(numbers, views, readsData), then);
   }
 
   private interface Digesting {

@@ -1,7 +1,6 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.BlockChecksum;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -76,12 +75,11 @@ final class UnitDigests {
    * by layers, since each store merges layers in its own time.
    *
    * @param readsData whether the data of the volumes and the newest snapshots are read from the
-   *     disk
-   * @param sums the checksums that stand for all other blocks
+   *     disk; checksums stand for all other blocks
    * @return null if a view isn't known
    */
   @Nullable List<Long> ofViews(
-      List<Long> numbers, LongFunction<@Nullable View> views, boolean readsData, ChecksumKind sums)
+      List<Long> numbers, LongFunction<@Nullable View> views, boolean readsData)
       throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     List<ResolvedUnit> maps = new ArrayList<>();
@@ -100,18 +98,14 @@ final class UnitDigests {
     List<Long> words = new ArrayList<>();
     try (UnitReader reader = new UnitReader(records, unit, ReadSource.DISK, records.unitBytes())) {
       for (int grain = 0; grain < records.grains(); grain++) {
-        words.add(ofGrain(reader, grain, maps, read, sums));
+        words.add(ofGrain(reader, grain, maps, read));
       }
     }
     return words;
   }
 
   private long ofGrain(
-      UnitReader reader,
-      int grain,
-      List<ResolvedUnit> maps,
-      Set<ResolvedUnit> read,
-      ChecksumKind sums)
+      UnitReader reader, int grain, List<ResolvedUnit> maps, Set<ResolvedUnit> read)
       throws IOException {
     Map<Integer, SlotGrain> slots = new HashMap<>();
     MessageDigest all = Hashes.sha256();
@@ -120,7 +114,7 @@ final class UnitDigests {
       for (int block = 0; block < BLOCKS_PER_GRAIN; block++) {
         int slot = map.slotAt(grain * BlockMasks.GRAIN_BYTES + block * BlockMasks.BYTES);
         SlotGrain its = slots.computeIfAbsent(slot, first -> new SlotGrain(reader, slot, grain));
-        byte[] hash = readsData ? its.hashOf(block) : its.checksumOf(block, sums);
+        byte[] hash = readsData ? its.hashOf(block) : its.checksumOf(block);
         if (hash == null) {
           return 0;
         }
@@ -147,16 +141,16 @@ final class UnitDigests {
       this.grain = grain;
     }
 
-    byte @Nullable [] checksumOf(int block, ChecksumKind kind) throws IOException {
+    byte @Nullable [] checksumOf(int block) throws IOException {
       if (stored == null) {
         stored = records.slots().storedChecksums(records.mainExtent(unit), slot, grain);
       }
-      OptionalInt known = kind.from(stored[block]);
+      OptionalInt known = BlockChecksum.digestFrom(stored[block]);
       if (known.isPresent()) {
         return bytesOf(known.getAsInt());
       }
       ByteBuffer bytes = BlockChecksum.isDamaged(stored[block]) ? null : read(block);
-      return bytes == null ? null : bytesOf(kind.of(bytes));
+      return bytes == null ? null : bytesOf(BlockChecksum.digestOf(bytes));
     }
 
     private static byte[] bytesOf(int sum) {

@@ -20,7 +20,6 @@ import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestIds;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.checksum.BlockChecksum;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.volume.catalog.VolumeId;
@@ -81,10 +80,8 @@ class CodecTest {
         new Message.AskReadLease(PARTITION, LINK, true),
         new Message.ReturnReadLease(PARTITION, LINK),
         new Message.AskHistoryDigest(PARTITION, LINK, new Range(0, 1 << 16)),
-        new Message.AskViewDigest(
-            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true, ChecksumKind.CRC32C),
-        new Message.AskViewDigest(
-            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L), false, ChecksumKind.COMBINED),
+        new Message.AskViewDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true),
+        new Message.AskViewDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L), false),
         new Message.AskComparison(PARTITION, new Range(0, 1 << 20), true),
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
         new Message.AskRepair(PARTITION, new Range(512, 1024), 17),

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.CrashingStore.End;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.compression.SampleData;
 import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.index.Savings;
@@ -234,8 +233,7 @@ class CompressedUnitsTest {
 
   private static List<Long> digest(CompressedStore of, boolean readsData) {
     CompletableFuture<List<Long>> words = new CompletableFuture<>();
-    of.disk.volume.digestViews(
-        0, List.of(0L), any -> View.PLAIN, readsData, ChecksumKind.COMBINED, words::complete);
+    of.disk.volume.digestViews(0, List.of(0L), any -> View.PLAIN, readsData, words::complete);
     return words.join();
   }
 

@@ -8,7 +8,6 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
@@ -445,7 +444,7 @@ class RottenStoreTest {
 
   private static List<Long> checksums(LineageStore of, View view) {
     CompletableFuture<List<Long>> words = new CompletableFuture<>();
-    of.digestViews(0, List.of(0L), number -> view, false, ChecksumKind.COMBINED, words::complete);
+    of.digestViews(0, List.of(0L), number -> view, false, words::complete);
     return words.join();
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
@@ -108,12 +107,7 @@ public sealed interface Message {
    * Asks for the receiver's {@link ReplicaStorage#digestViews}. The primary has locked the range.
    */
   record AskViewDigest(
-      PartitionId partition,
-      LinkId link,
-      Range range,
-      List<Long> views,
-      boolean readsData,
-      ChecksumKind sums)
+      PartitionId partition, LinkId link, Range range, List<Long> views, boolean readsData)
       implements OfPartition {}
 
   /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */

@@ -1,7 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -80,8 +79,7 @@ final class RangeComparison {
       for (SecondaryLink member : members) {
         Runnable answered = left.add();
         member.ask(
-            new Message.AskViewDigest(
-                replica.partition(), member.link, range, views, readsData, ChecksumKind.COMBINED),
+            new Message.AskViewDigest(replica.partition(), member.link, range, views, readsData),
             SecondaryLink.WRITE_TIMEOUT,
             answer -> {
               if (answer instanceof Answer.Digested found) {
@@ -97,7 +95,6 @@ final class RangeComparison {
               range,
               views,
               readsData,
-              ChecksumKind.COMBINED,
               own -> {
                 if (own != null) {
                   digests.put(replica.self(), own);

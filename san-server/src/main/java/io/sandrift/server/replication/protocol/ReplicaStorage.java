@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.function.Consumer;
@@ -67,11 +66,7 @@ public interface ReplicaStorage {
    * @param then gets null if the store has failed, or a view isn't known
    */
   void digestViews(
-      Range range,
-      List<Long> views,
-      boolean readsData,
-      ChecksumKind sums,
-      Consumer<@Nullable Digest> then);
+      Range range, List<Long> views, boolean readsData, Consumer<@Nullable Digest> then);
 
   /** The numbers of all views: the volume, its snapshots and its clones. */
   List<Long> views();

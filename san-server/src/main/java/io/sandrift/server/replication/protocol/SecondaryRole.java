@@ -59,8 +59,7 @@ final class SecondaryRole {
     } else if (message instanceof Message.AskViewDigest ask) {
       replica
           .store()
-          .digestViews(
-              ask.range(), ask.views(), ask.readsData(), ask.sums(), digested(ask.link(), reply));
+          .digestViews(ask.range(), ask.views(), ask.readsData(), digested(ask.link(), reply));
     } else if (message instanceof Message.Clear clear) {
       clear(clear, reply);
     } else if (message instanceof Message.Release release) {

@@ -3,6 +3,7 @@ package io.sandrift.server.store.checksum;
 import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.OptionalInt;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
@@ -89,8 +90,14 @@ public final class BlockChecksum {
     return OLD | crc >>> Integer.SIZE;
   }
 
-  static boolean isOld(long checksum) {
-    return (checksum & ~LOW_BITS) == OLD;
+  /** The value that stands for a good block when replicas are compared. */
+  public static int digestOf(ByteBuffer block) {
+    return (int) of(crc(block, 0), 0);
+  }
+
+  /** The same from a block's stored checksum; empty if the block must be read for that. */
+  public static OptionalInt digestFrom(long checksum) {
+    return (checksum & ~LOW_BITS) == WHOLE ? OptionalInt.of((int) checksum) : OptionalInt.empty();
   }
 
   /** Whether the checksum is that of a good block with this CRC. */

@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.lineage.View;
 import java.util.ArrayList;
@@ -527,8 +526,7 @@ final class SimulatedCopy implements ReplicaStorage {
   }
 
   @Override
-  public void digestViews(
-      Range range, List<Long> views, boolean readsData, ChecksumKind sums, Consumer<Digest> then) {
+  public void digestViews(Range range, List<Long> views, boolean readsData, Consumer<Digest> then) {
     later(
         () ->
             then.accept(

@@ -476,12 +476,12 @@ class ChecksummedFileTest {
   @Test
   void aScrubReplacesAChecksumOfTheFormerKind() throws IOException {
     writeWithOldSum();
-    assertThat(ChecksumKind.COMBINED.from(file.checksum(0))).isEmpty();
+    assertThat(BlockChecksum.digestFrom(file.checksum(0))).isEmpty();
 
     file.scrub(0, ByteBuffer.allocate(BLOCK));
 
-    assertThat(ChecksumKind.COMBINED.from(file.checksum(0)))
-        .hasValue(ChecksumKind.COMBINED.of(ByteBuffer.wrap(filled(BLOCK, 1))));
+    assertThat(BlockChecksum.digestFrom(file.checksum(0)))
+        .hasValue(BlockChecksum.digestOf(ByteBuffer.wrap(filled(BLOCK, 1))));
   }
 
   @Test

@@ -27,12 +27,12 @@ class ReadableSectorsTest {
 
   @Test
   void bothVersionsHaveTheSameChecksum() {
-    assertThat(ChecksumKind.CRC32C.of(OLD)).isEqualTo(ChecksumKind.CRC32C.of(NEW));
+    assertThat(BlockChecksum.oldOf(BlockChecksum.crc(OLD, 0))).isEqualTo(SUM);
   }
 
   @Test
   void theCombinedChecksumTellsThemApart() {
-    assertThat(ChecksumKind.COMBINED.of(OLD)).isNotEqualTo(ChecksumKind.COMBINED.of(NEW));
+    assertThat(BlockChecksum.digestOf(OLD)).isNotEqualTo(BlockChecksum.digestOf(NEW));
   }
 
   @ParameterizedTest(name = "damage at byte {0}")
