@@ -37,6 +37,8 @@
     <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
 
     <protobuf.version>4.37.1</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <commons-io.version>2.17.0</commons-io.version>
     <netty.version>4.2.22.Final</netty.version>
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.7</zookeeper.version>
@@ -173,7 +175,7 @@
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
-        <version>1.86.0</version>
+        <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -181,6 +183,11 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-javalite</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <!-- Comes with Nimbus. A newer version must have a sources jar, for its licence. -->
       <dependency>

@@ -16,6 +16,14 @@
       <artifactId>load-monitor</artifactId>
     </dependency>
     <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.sandrift</groupId>
       <artifactId>load-monitor</artifactId>
       <type>test-jar</type>
