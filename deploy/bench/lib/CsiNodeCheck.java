@@ -9,8 +9,9 @@ import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.deploy.csi.proto.ControllerGrpc;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.proto.NodeGrpc;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import java.io.IOException;
 import java.net.Socket;
@@ -74,7 +75,7 @@ final class CsiNodeCheck {
     volume =
         twice(
                 controller,
-                CsiMethods.CREATE_VOLUME,
+                ControllerGrpc.getCreateVolumeMethod(),
                 Csi.CreateVolumeRequest.newBuilder()
                     .setName(type + "-" + System.nanoTime())
                     .setCapacityRange(size(mebibytes))
@@ -97,21 +98,21 @@ final class CsiNodeCheck {
 
     twice(
         controller,
-        CsiMethods.EXPAND_VOLUME,
+        ControllerGrpc.getControllerExpandVolumeMethod(),
         Csi.ExpandVolumeRequest.newBuilder()
             .setVolumeId(volume)
             .setCapacityRange(size(1024))
             .build());
     twice(
         node,
-        CsiMethods.NODE_EXPAND,
+        NodeGrpc.getNodeExpandVolumeMethod(),
         Csi.NodeExpandRequest.newBuilder()
             .setVolumeId(volume)
             .setVolumePath(POD)
             .setStagingTargetPath(STAGE)
             .setCapacityRange(size(1024))
             .build());
-    long total = twice(node, CsiMethods.STATS, at(POD)).getUsage(0).getTotal();
+    long total = twice(node, NodeGrpc.getNodeGetVolumeStatsMethod(), at(POD)).getUsage(0).getTotal();
     if (total < 900 * MIB) {
       throw new IOException("the pod sees only " + total + " bytes");
     }
@@ -185,7 +186,7 @@ final class CsiNodeCheck {
   private void delete() {
     twice(
         controller,
-        CsiMethods.DELETE_VOLUME,
+        ControllerGrpc.getDeleteVolumeMethod(),
         Csi.VolumeRequest.newBuilder().setVolumeId(volume).build());
   }
 
@@ -193,7 +194,7 @@ final class CsiNodeCheck {
     Map<String, String> context =
         twice(
                 controller,
-                CsiMethods.ATTACH,
+                ControllerGrpc.getControllerPublishVolumeMethod(),
                 Csi.PublishVolumeRequest.newBuilder()
                     .setVolumeId(volume)
                     .setNodeId(IdentityService.nodeId("guest"))
@@ -202,7 +203,7 @@ final class CsiNodeCheck {
             .getPublishContextMap();
     twice(
         node,
-        CsiMethods.STAGE,
+        NodeGrpc.getNodeStageVolumeMethod(),
         Csi.NodeStageRequest.newBuilder()
             .setVolumeId(volume)
             .putAllPublishContext(context)
@@ -211,7 +212,7 @@ final class CsiNodeCheck {
             .build());
     twice(
         node,
-        CsiMethods.PUBLISH,
+        NodeGrpc.getNodePublishVolumeMethod(),
         Csi.NodePublishRequest.newBuilder()
             .setVolumeId(volume)
             .setStagingTargetPath(STAGE)
@@ -221,8 +222,8 @@ final class CsiNodeCheck {
   }
 
   private void remove() throws IOException {
-    twice(node, CsiMethods.UNPUBLISH, at(POD));
-    twice(node, CsiMethods.UNSTAGE, at(STAGE));
+    twice(node, NodeGrpc.getNodeUnpublishVolumeMethod(), at(POD));
+    twice(node, NodeGrpc.getNodeUnstageVolumeMethod(), at(STAGE));
     detach();
     shell(
         "test -z \"$(ls /sys/class/iscsi_session; grep /mnt/ /proc/mounts; multipath -l; find /etc/iscsi -path '*sandrift*')\"");
@@ -231,7 +232,7 @@ final class CsiNodeCheck {
   private void detach() {
     twice(
         controller,
-        CsiMethods.DETACH,
+        ControllerGrpc.getControllerUnpublishVolumeMethod(),
         Csi.UnpublishVolumeRequest.newBuilder().setVolumeId(volume).build());
   }
 

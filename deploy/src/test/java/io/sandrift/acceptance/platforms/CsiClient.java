@@ -15,8 +15,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.sandrift.deploy.csi.proto.ControllerGrpc;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,28 +111,31 @@ final class CsiClient implements AutoCloseable {
   }
 
   String create(Csi.CreateVolumeRequest.Builder claim) {
-    return twice(CsiMethods.CREATE_VOLUME, claim.build()).getVolume().getVolumeId();
+    return twice(ControllerGrpc.getCreateVolumeMethod(), claim.build()).getVolume().getVolumeId();
   }
 
   void delete(String volume) {
-    twice(CsiMethods.DELETE_VOLUME, Csi.VolumeRequest.newBuilder().setVolumeId(volume).build());
+    twice(
+        ControllerGrpc.getDeleteVolumeMethod(),
+        Csi.VolumeRequest.newBuilder().setVolumeId(volume).build());
   }
 
   String snapshot(String volume, String name) {
     return twice(
-            CsiMethods.CREATE_SNAPSHOT,
+            ControllerGrpc.getCreateSnapshotMethod(),
             Csi.CreateSnapshotRequest.newBuilder().setSourceVolumeId(volume).setName(name).build())
         .getSnapshot()
         .getSnapshotId();
   }
 
   Map<String, String> attach(String volume, String host, Csi.VolumeCapability use) {
-    return twice(CsiMethods.ATTACH, attachment(volume, host, use)).getPublishContextMap();
+    return twice(ControllerGrpc.getControllerPublishVolumeMethod(), attachment(volume, host, use))
+        .getPublishContextMap();
   }
 
   void detach(String volume, String host) {
     twice(
-        CsiMethods.DETACH,
+        ControllerGrpc.getControllerUnpublishVolumeMethod(),
         Csi.UnpublishVolumeRequest.newBuilder()
             .setVolumeId(volume)
             .setNodeId(IdentityService.nodeId(host))

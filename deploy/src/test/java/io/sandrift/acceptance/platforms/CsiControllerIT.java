@@ -12,8 +12,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status.Code;
+import io.sandrift.deploy.csi.proto.ControllerGrpc;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.proto.GroupControllerGrpc;
+import io.sandrift.deploy.csi.proto.SnapshotMetadataGrpc;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,27 +85,27 @@ class CsiControllerIT {
   void aWrongClaimIsRefusedWithItsCause() {
     csi.create(claim("taken", MIB, block(WRITER)));
     csi.refuses(
-        CsiMethods.CREATE_VOLUME,
+        ControllerGrpc.getCreateVolumeMethod(),
         claim("taken", 8 * MIB, block(WRITER)).build(),
         Code.ALREADY_EXISTS,
         "another size");
     csi.refuses(
-        CsiMethods.CREATE_VOLUME,
+        ControllerGrpc.getCreateVolumeMethod(),
         claim("typo", MIB, block(WRITER)).putParameters("replica", "2").build(),
         Code.INVALID_ARGUMENT,
         "replicas");
     csi.refuses(
-        CsiMethods.CREATE_VOLUME,
+        ControllerGrpc.getCreateVolumeMethod(),
         claim("many", MIB, mount("ext4", WRITERS)).build(),
         Code.INVALID_ARGUMENT,
         "ReadWriteOnce");
     csi.refuses(
-        CsiMethods.CREATE_VOLUME,
+        ControllerGrpc.getCreateVolumeMethod(),
         claim("huge", 200L << 30, block(WRITER)).build(),
         Code.RESOURCE_EXHAUSTED,
         "quota");
     csi.refuses(
-        CsiMethods.CREATE_VOLUME,
+        ControllerGrpc.getCreateVolumeMethod(),
         claim("lost", MIB, block(WRITER))
             .setVolumeContentSource(fromSnapshot("k8s-taken:none"))
             .build(),
@@ -117,25 +119,32 @@ class CsiControllerIT {
     csi.attach(id, "a", block(WRITER));
     Csi.VolumeRequest request = Csi.VolumeRequest.newBuilder().setVolumeId(id).build();
 
-    assertThat(csi.call(CsiMethods.GET_VOLUME, request).getStatus().getPublishedNodeIdsList())
+    assertThat(
+            csi.call(ControllerGrpc.getControllerGetVolumeMethod(), request)
+                .getStatus()
+                .getPublishedNodeIdsList())
         .containsExactly("node/a");
     csi.refuses(
-        CsiMethods.ATTACH, attachment(id, "b", block(WRITER)), Code.FAILED_PRECONDITION, "'a'");
-    csi.refuses(CsiMethods.DELETE_VOLUME, request, Code.FAILED_PRECONDITION, "attached");
+        ControllerGrpc.getControllerPublishVolumeMethod(),
+        attachment(id, "b", block(WRITER)),
+        Code.FAILED_PRECONDITION,
+        "'a'");
+    csi.refuses(
+        ControllerGrpc.getDeleteVolumeMethod(), request, Code.FAILED_PRECONDITION, "attached");
     csi.detach(id, "a");
     csi.delete(id);
-    csi.refuses(CsiMethods.GET_VOLUME, request, Code.NOT_FOUND, id);
+    csi.refuses(ControllerGrpc.getControllerGetVolumeMethod(), request, Code.NOT_FOUND, id);
   }
 
   @Test
   void aVolumeOutsideThePrefixIsNotFoundAndNeverCountsAsFenced() {
     csi.refuses(
-        CsiMethods.GET_VOLUME,
+        ControllerGrpc.getControllerGetVolumeMethod(),
         Csi.VolumeRequest.newBuilder().setVolumeId("other").build(),
         Code.NOT_FOUND,
         "k8s-");
     csi.refuses(
-        CsiMethods.DETACH,
+        ControllerGrpc.getControllerUnpublishVolumeMethod(),
         Csi.UnpublishVolumeRequest.newBuilder().setVolumeId("other").build(),
         Code.FAILED_PRECONDITION,
         "can't be fenced");
@@ -153,7 +162,7 @@ class CsiControllerIT {
         csi.create(
             claim("restored", MIB, block(WRITER)).setVolumeContentSource(fromSnapshot(snapshot)));
     csi.twice(
-        CsiMethods.DELETE_SNAPSHOT,
+        ControllerGrpc.getDeleteSnapshotMethod(),
         Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     assertThat(allocated(csi.snapshot(restored, "later"))).containsExactly(MIB);
@@ -173,7 +182,7 @@ class CsiControllerIT {
     assertThat(allocated(csi.snapshot(restored, "of-earlier"))).containsExactly(MIB);
     assertThat(allocated(snapshot)).containsExactly(MIB);
     csi.twice(
-        CsiMethods.DELETE_SNAPSHOT,
+        ControllerGrpc.getDeleteSnapshotMethod(),
         Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     assertThat(cluster.get("/v1/snapshots").toString()).doesNotContain("of-replaced");
@@ -186,10 +195,11 @@ class CsiControllerIT {
     String snapshot = csi.snapshot(id, "of-large");
     csi.delete(id);
     Csi.CreateVolumeRequest.Builder next = claim("next-large", 60L << 30, block(WRITER));
-    csi.refuses(CsiMethods.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "quota");
+    csi.refuses(
+        ControllerGrpc.getCreateVolumeMethod(), next.build(), Code.RESOURCE_EXHAUSTED, "quota");
 
     csi.twice(
-        CsiMethods.DELETE_SNAPSHOT,
+        ControllerGrpc.getDeleteSnapshotMethod(),
         Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     csi.delete(csi.create(next));
@@ -226,7 +236,7 @@ class CsiControllerIT {
             .setVolumeContentSource(fromSnapshot(csi.snapshot(id, "of-classed"))));
 
     csi.refuses(
-        CsiMethods.MODIFY_VOLUME,
+        ControllerGrpc.getControllerModifyVolumeMethod(),
         Csi.ModifyVolumeRequest.newBuilder()
             .setVolumeId(id)
             .putAttributes("diskClass", "any")
@@ -259,7 +269,8 @@ class CsiControllerIT {
             .setBaseSnapshotId(base)
             .setTargetSnapshotId(csi.snapshot(id, "target"))
             .build();
-    assertThat(offsets(csi.stream(CsiMethods.CHANGED_BLOCKS, request))).containsExactly(3 * MIB);
+    assertThat(offsets(csi.stream(SnapshotMetadataGrpc.getGetMetadataDeltaMethod(), request)))
+        .containsExactly(3 * MIB);
   }
 
   @Test
@@ -270,7 +281,8 @@ class CsiControllerIT {
             .setSourceVolumeId(csi.create(claim("second", MIB, block(WRITER))))
             .setName("only")
             .build();
-    csi.refuses(CsiMethods.CREATE_SNAPSHOT, second, Code.ALREADY_EXISTS, "k8s-first:only");
+    csi.refuses(
+        ControllerGrpc.getCreateSnapshotMethod(), second, Code.ALREADY_EXISTS, "k8s-first:only");
   }
 
   @Test
@@ -281,20 +293,24 @@ class CsiControllerIT {
             .addSourceVolumeIds(csi.create(claim("db", MIB, block(WRITER))))
             .addSourceVolumeIds(csi.create(claim("log", MIB, block(WRITER))))
             .build();
-    assertThat(csi.twice(CsiMethods.CREATE_GROUP, request).getGroupSnapshot().getSnapshotsList())
+    assertThat(
+            csi.twice(GroupControllerGrpc.getCreateVolumeGroupSnapshotMethod(), request)
+                .getGroupSnapshot()
+                .getSnapshotsList())
         .extracting(Csi.Snapshot::getSnapshotId)
         .containsExactly("k8s-db:group", "k8s-log:group");
 
     Csi.GroupRequest group = Csi.GroupRequest.newBuilder().setGroupSnapshotId("group").build();
-    csi.twice(CsiMethods.DELETE_GROUP, group);
-    csi.refuses(CsiMethods.GET_GROUP, group, Code.NOT_FOUND, "group");
+    csi.twice(GroupControllerGrpc.getDeleteVolumeGroupSnapshotMethod(), group);
+    csi.refuses(
+        GroupControllerGrpc.getGetVolumeGroupSnapshotMethod(), group, Code.NOT_FOUND, "group");
   }
 
   @Test
   void limitsChangeWhileAVolumeExists() throws Exception {
     String id = csi.create(claim("limited", MIB, block(WRITER)));
     csi.twice(
-        CsiMethods.MODIFY_VOLUME,
+        ControllerGrpc.getControllerModifyVolumeMethod(),
         Csi.ModifyVolumeRequest.newBuilder()
             .setVolumeId(id)
             .putAttributes("maxBytesPerSecond", "1MiB/s")
@@ -310,7 +326,7 @@ class CsiControllerIT {
     do {
       Csi.ListVolumesResponse page =
           csi.call(
-              CsiMethods.LIST_VOLUMES,
+              ControllerGrpc.getListVolumesMethod(),
               Csi.ListVolumesRequest.newBuilder().setMaxEntries(2).setStartingToken(token).build());
       paged.addAll(page.getEntriesList());
       token = page.getNextToken();
@@ -318,14 +334,18 @@ class CsiControllerIT {
     assertThat(paged)
         .hasSizeGreaterThan(2)
         .isEqualTo(
-            csi.call(CsiMethods.LIST_VOLUMES, Csi.ListVolumesRequest.getDefaultInstance())
+            csi.call(
+                    ControllerGrpc.getListVolumesMethod(),
+                    Csi.ListVolumesRequest.getDefaultInstance())
                 .getEntriesList());
   }
 
   @Test
   void capacityStaysWithinTheQuota() {
     assertThat(
-            csi.call(CsiMethods.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
+            csi.call(
+                    ControllerGrpc.getGetCapacityMethod(),
+                    Csi.GetCapacityRequest.getDefaultInstance())
                 .getAvailableCapacity())
         .isBetween(1L, 100L << 30);
   }
@@ -334,7 +354,8 @@ class CsiControllerIT {
   void aClassOfDisksThatTheClusterLacksHasNoCapacity() throws Exception {
     Csi.GetCapacityRequest request =
         Csi.GetCapacityRequest.newBuilder().putParameters("diskClass", "tape").build();
-    assertThat(csi.call(CsiMethods.CAPACITY, request).getAvailableCapacity()).isZero();
+    assertThat(csi.call(ControllerGrpc.getGetCapacityMethod(), request).getAvailableCapacity())
+        .isZero();
   }
 
   @Test
@@ -358,7 +379,7 @@ class CsiControllerIT {
         i -> {
           csi.delete(ids.get(i));
           csi.twice(
-              CsiMethods.DELETE_SNAPSHOT,
+              ControllerGrpc.getDeleteSnapshotMethod(),
               Csi.SnapshotRequest.newBuilder().setSnapshotId(ids.get(i) + ":killed-" + i).build());
         });
 
@@ -387,7 +408,7 @@ class CsiControllerIT {
   private static List<Long> allocated(String snapshot) {
     return offsets(
         csi.stream(
-            CsiMethods.ALLOCATED_BLOCKS,
+            SnapshotMetadataGrpc.getGetMetadataAllocatedMethod(),
             Csi.AllocatedRequest.newBuilder().setSnapshotId(snapshot).build()));
   }
 

@@ -9,8 +9,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status.Code;
 import io.sandrift.deploy.csi.node.NodeService;
+import io.sandrift.deploy.csi.proto.ControllerGrpc;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.proto.NodeGrpc;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.linux.HostDisks;
@@ -82,10 +83,15 @@ class CsiFailuresIT {
     Csi.CreateVolumeRequest.Builder next = claim("next", MIB, block(WRITER));
 
     controller.refuses(
-        CsiMethods.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "is full; delete claims");
+        ControllerGrpc.getCreateVolumeMethod(),
+        next.build(),
+        Code.RESOURCE_EXHAUSTED,
+        "is full; delete claims");
     assertThat(
             controller
-                .call(CsiMethods.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
+                .call(
+                    ControllerGrpc.getGetCapacityMethod(),
+                    Csi.GetCapacityRequest.getDefaultInstance())
                 .getAvailableCapacity())
         .isZero();
     cluster.write(filled, 0, MIB);
@@ -155,7 +161,7 @@ class CsiFailuresIT {
 
   private static void unstage(String id) {
     node.call(
-        CsiMethods.UNSTAGE,
+        NodeGrpc.getNodeUnstageVolumeMethod(),
         Csi.NodePathRequest.newBuilder().setVolumeId(id).setPath(directory + "/stage").build());
   }
 

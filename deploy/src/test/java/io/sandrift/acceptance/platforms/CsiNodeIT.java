@@ -15,8 +15,8 @@ import io.grpc.Status.Code;
 import io.sandrift.acceptance.LoopDisks;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.proto.NodeGrpc;
 import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
@@ -118,7 +118,10 @@ class CsiNodeIT {
                 .setVolumeContentSource(fromSnapshot(controller.snapshot(origin, type))));
 
     assertThat(publish(clone, use).resolve("file")).hasContent("kept");
-    assertThat(node.call(CsiMethods.STATS, at(clone, pod(clone))).getUsage(0).getTotal())
+    assertThat(
+            node.call(NodeGrpc.getNodeGetVolumeStatsMethod(), at(clone, pod(clone)))
+                .getUsage(0)
+                .getTotal())
         .isGreaterThan(mebibytes * MIB * 3 / 4);
     remove(clone);
     remove(origin);
@@ -137,7 +140,10 @@ class CsiNodeIT {
     remove(id);
 
     node.refuses(
-        CsiMethods.STAGE, staging(id, mount("ext4", WRITER)), Code.FAILED_PRECONDITION, "has data");
+        NodeGrpc.getNodeStageVolumeMethod(),
+        staging(id, mount("ext4", WRITER)),
+        Code.FAILED_PRECONDITION,
+        "has data");
     remove(id);
   }
 
@@ -149,9 +155,11 @@ class CsiNodeIT {
             .setMount(plain.getMount().toBuilder().addMountFlags("noexec,nosuid,nodev"))
             .build();
     String id = controller.create(claim("flags", 16 * MIB, use));
-    node.call(CsiMethods.STAGE, staging(id, use));
+    node.call(NodeGrpc.getNodeStageVolumeMethod(), staging(id, use));
 
-    node.twice(CsiMethods.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
+    node.twice(
+        NodeGrpc.getNodePublishVolumeMethod(),
+        publishing(id, use).toBuilder().setReadonly(true).build());
 
     assertThat(HOST.run("findmnt", "-no", "VFS-OPTIONS", pod(id).toString()))
         .startsWith("ro,nosuid,nodev,noexec");
@@ -162,14 +170,16 @@ class CsiNodeIT {
   void aWritableRawVolumeThatIsPublishedReadOnlyCannotBeWritten() {
     Csi.VolumeCapability use = block(WRITER);
     String id = controller.create(claim("raw-read-only", 16 * MIB, use));
-    node.call(CsiMethods.STAGE, staging(id, use));
+    node.call(NodeGrpc.getNodeStageVolumeMethod(), staging(id, use));
 
-    node.twice(CsiMethods.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
+    node.twice(
+        NodeGrpc.getNodePublishVolumeMethod(),
+        publishing(id, use).toBuilder().setReadonly(true).build());
 
     assertThat(HOST.run("blockdev", "--getro", "--getsize64", pod(id).toString()).lines())
         .containsExactly("1", Long.toString(16 * MIB));
     String disk = disks.find(HostDisks.keyOf(id)).orElseThrow().path();
-    node.twice(CsiMethods.UNPUBLISH, at(id, pod(id)));
+    node.twice(NodeGrpc.getNodeUnpublishVolumeMethod(), at(id, pod(id)));
     assertThat(HOST.run("losetup", "--associated", disk)).isEmpty();
     remove(id);
   }
@@ -190,7 +200,7 @@ class CsiNodeIT {
     String id = damagedExt4("broken", "clri <2>");
 
     node.refuses(
-        CsiMethods.STAGE,
+        NodeGrpc.getNodeStageVolumeMethod(),
         staging(id, mount("ext4", WRITER)),
         Code.FAILED_PRECONDITION,
         "run 'e2fsck");
@@ -215,7 +225,10 @@ class CsiNodeIT {
     remove(id);
 
     node.refuses(
-        CsiMethods.STAGE, staging(id, mount("xfs", WRITER)), Code.FAILED_PRECONDITION, "ext4");
+        NodeGrpc.getNodeStageVolumeMethod(),
+        staging(id, mount("xfs", WRITER)),
+        Code.FAILED_PRECONDITION,
+        "ext4");
     remove(id);
   }
 
@@ -226,7 +239,7 @@ class CsiNodeIT {
     interruptFormat(id, use);
     Files.writeString(publish(id, use).resolve("file"), "kept");
 
-    node.call(CsiMethods.UNPUBLISH, at(id, pod(id)));
+    node.call(NodeGrpc.getNodeUnpublishVolumeMethod(), at(id, pod(id)));
     HOST.run("umount", stage(id).toString());
 
     assertThat(publish(id, use).resolve("file")).hasContent("kept");
@@ -253,7 +266,7 @@ class CsiNodeIT {
     controller.detach(id, NODE);
 
     node.refuses(
-        CsiMethods.STAGE,
+        NodeGrpc.getNodeStageVolumeMethod(),
         staging(id, use),
         Code.FAILED_PRECONDITION,
         "delete the claim, and make it anew");
@@ -264,10 +277,14 @@ class CsiNodeIT {
   void aPodNeverGetsTheDirectoryBeneathALostMount() {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("beneath", 64 * MIB, use));
-    node.call(CsiMethods.STAGE, staging(id, use));
+    node.call(NodeGrpc.getNodeStageVolumeMethod(), staging(id, use));
     HOST.run("umount", stage(id).toString());
 
-    node.refuses(CsiMethods.PUBLISH, publishing(id, use), Code.FAILED_PRECONDITION, "not mounted");
+    node.refuses(
+        NodeGrpc.getNodePublishVolumeMethod(),
+        publishing(id, use),
+        Code.FAILED_PRECONDITION,
+        "not mounted");
     remove(id);
   }
 
@@ -278,7 +295,7 @@ class CsiNodeIT {
     publish(id, use);
 
     node.refuses(
-        CsiMethods.PUBLISH,
+        NodeGrpc.getNodePublishVolumeMethod(),
         publishing(id, use).toBuilder().setTargetPath(pod(id) + "2").build(),
         Code.FAILED_PRECONDITION,
         "another pod");
@@ -309,7 +326,11 @@ class CsiNodeIT {
             claim("copy-" + type, 320 * MIB, readers)
                 .setVolumeContentSource(fromSnapshot(controller.snapshot(origin, "live-" + type))));
 
-    node.refuses(CsiMethods.STAGE, staging(copy, readers), Code.UNAVAILABLE, "replay its journal");
+    node.refuses(
+        NodeGrpc.getNodeStageVolumeMethod(),
+        staging(copy, readers),
+        Code.UNAVAILABLE,
+        "replay its journal");
     remove(copy);
 
     assertThat(publish(copy, mount(type, WRITER)).resolve("file")).hasContent("kept");
@@ -336,19 +357,20 @@ class CsiNodeIT {
   /** Leaves a disk with data, but without a file system's signature. */
   private static void interruptFormat(String id, Csi.VolumeCapability use) {
     interrupted = "mkfs";
-    node.refuses(CsiMethods.STAGE, staging(id, use), Code.UNAVAILABLE, "no free space");
+    node.refuses(
+        NodeGrpc.getNodeStageVolumeMethod(), staging(id, use), Code.UNAVAILABLE, "no free space");
     HOST.run("wipefs", "--all", disks.find(HostDisks.keyOf(id)).orElseThrow().path());
   }
 
   private static Path publish(String id, Csi.VolumeCapability use) {
-    node.twice(CsiMethods.STAGE, staging(id, use));
-    node.twice(CsiMethods.PUBLISH, publishing(id, use));
+    node.twice(NodeGrpc.getNodeStageVolumeMethod(), staging(id, use));
+    node.twice(NodeGrpc.getNodePublishVolumeMethod(), publishing(id, use));
     return pod(id);
   }
 
   private static void remove(String id) {
-    node.twice(CsiMethods.UNPUBLISH, at(id, pod(id)));
-    node.twice(CsiMethods.UNSTAGE, at(id, stage(id)));
+    node.twice(NodeGrpc.getNodeUnpublishVolumeMethod(), at(id, pod(id)));
+    node.twice(NodeGrpc.getNodeUnstageVolumeMethod(), at(id, stage(id)));
     controller.detach(id, NODE);
     assertThat(disks.find(HostDisks.keyOf(id))).isEmpty();
     assertThat(pod(id)).doesNotExist();

@@ -1,7 +1,9 @@
 package io.sandrift.deploy.csi.controller;
 
+import io.sandrift.deploy.csi.proto.ControllerGrpc;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.proto.GroupControllerGrpc;
+import io.sandrift.deploy.csi.proto.SnapshotMetadataGrpc;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.IdentityService;
 
@@ -36,7 +38,7 @@ public final class ControllerService {
     BlockCalls blocks = new BlockCalls(cluster, snapshots);
     endpoint
         .read(
-            CsiMethods.CONTROLLER_CAPABILITIES,
+            ControllerGrpc.getControllerGetCapabilitiesMethod(),
             none ->
                 IdentityService.capabilities(
                     CREATE_VOLUME,
@@ -53,34 +55,52 @@ public final class ControllerService {
                     SINGLE_NODE_MULTI_WRITER,
                     MODIFY,
                     GET_SNAPSHOT))
-        .change(CsiMethods.CREATE_VOLUME, volumes::idOf, volumes::create)
-        .change(CsiMethods.DELETE_VOLUME, Csi.VolumeRequest::getVolumeId, volumes::delete)
-        .change(CsiMethods.EXPAND_VOLUME, Csi.ExpandVolumeRequest::getVolumeId, volumes::expand)
-        .change(CsiMethods.MODIFY_VOLUME, Csi.ModifyVolumeRequest::getVolumeId, volumes::modify)
-        .read(CsiMethods.VALIDATE, volumes::validate)
-        .read(CsiMethods.GET_VOLUME, volumes::get)
-        .read(CsiMethods.LIST_VOLUMES, volumes::list)
-        .read(CsiMethods.CAPACITY, volumes::capacity)
-        .change(CsiMethods.ATTACH, Csi.PublishVolumeRequest::getVolumeId, attachments::attach)
-        .change(CsiMethods.DETACH, Csi.UnpublishVolumeRequest::getVolumeId, attachments::detach)
+        .change(ControllerGrpc.getCreateVolumeMethod(), volumes::idOf, volumes::create)
         .change(
-            CsiMethods.CREATE_SNAPSHOT,
+            ControllerGrpc.getDeleteVolumeMethod(), Csi.VolumeRequest::getVolumeId, volumes::delete)
+        .change(
+            ControllerGrpc.getControllerExpandVolumeMethod(),
+            Csi.ExpandVolumeRequest::getVolumeId,
+            volumes::expand)
+        .change(
+            ControllerGrpc.getControllerModifyVolumeMethod(),
+            Csi.ModifyVolumeRequest::getVolumeId,
+            volumes::modify)
+        .read(ControllerGrpc.getValidateVolumeCapabilitiesMethod(), volumes::validate)
+        .read(ControllerGrpc.getControllerGetVolumeMethod(), volumes::get)
+        .read(ControllerGrpc.getListVolumesMethod(), volumes::list)
+        .read(ControllerGrpc.getGetCapacityMethod(), volumes::capacity)
+        .change(
+            ControllerGrpc.getControllerPublishVolumeMethod(),
+            Csi.PublishVolumeRequest::getVolumeId,
+            attachments::attach)
+        .change(
+            ControllerGrpc.getControllerUnpublishVolumeMethod(),
+            Csi.UnpublishVolumeRequest::getVolumeId,
+            attachments::detach)
+        .change(
+            ControllerGrpc.getCreateSnapshotMethod(),
             request -> "snapshot " + request.getName(),
             snapshots::create)
-        .change(CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest::getSnapshotId, snapshots::delete)
-        .read(CsiMethods.GET_SNAPSHOT, snapshots::get)
-        .read(CsiMethods.LIST_SNAPSHOTS, snapshots::list)
-        .read(CsiMethods.GROUP_CAPABILITIES, none -> IdentityService.capabilities(GROUP_SNAPSHOTS))
         .change(
-            CsiMethods.CREATE_GROUP,
+            ControllerGrpc.getDeleteSnapshotMethod(),
+            Csi.SnapshotRequest::getSnapshotId,
+            snapshots::delete)
+        .read(ControllerGrpc.getGetSnapshotMethod(), snapshots::get)
+        .read(ControllerGrpc.getListSnapshotsMethod(), snapshots::list)
+        .read(
+            GroupControllerGrpc.getGroupControllerGetCapabilitiesMethod(),
+            none -> IdentityService.capabilities(GROUP_SNAPSHOTS))
+        .change(
+            GroupControllerGrpc.getCreateVolumeGroupSnapshotMethod(),
             request -> "group " + request.getName(),
             snapshots::createGroup)
         .change(
-            CsiMethods.DELETE_GROUP,
+            GroupControllerGrpc.getDeleteVolumeGroupSnapshotMethod(),
             request -> "group " + request.getGroupSnapshotId(),
             snapshots::deleteGroup)
-        .read(CsiMethods.GET_GROUP, snapshots::getGroup)
-        .stream(CsiMethods.ALLOCATED_BLOCKS, blocks::allocated)
-        .stream(CsiMethods.CHANGED_BLOCKS, blocks::changed);
+        .read(GroupControllerGrpc.getGetVolumeGroupSnapshotMethod(), snapshots::getGroup)
+        .stream(SnapshotMetadataGrpc.getGetMetadataAllocatedMethod(), blocks::allocated)
+        .stream(SnapshotMetadataGrpc.getGetMetadataDeltaMethod(), blocks::changed);
   }
 }

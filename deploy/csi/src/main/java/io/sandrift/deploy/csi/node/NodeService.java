@@ -1,9 +1,9 @@
 package io.sandrift.deploy.csi.node;
 
 import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.proto.NodeGrpc;
 import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.CsiException;
-import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.PublishContext;
@@ -83,17 +83,30 @@ public final class NodeService {
   public void serve(GrpcEndpoint endpoint) {
     endpoint
         .read(
-            CsiMethods.NODE_CAPABILITIES,
+            NodeGrpc.getNodeGetCapabilitiesMethod(),
             none -> IdentityService.capabilities(STAGE, STATS, EXPAND, SINGLE_NODE_MULTI_WRITER))
         .read(
-            CsiMethods.NODE_INFO,
+            NodeGrpc.getNodeGetInfoMethod(),
             none -> Csi.NodeInfo.newBuilder().setNodeId(IdentityService.nodeId(name)).build())
-        .change(CsiMethods.STAGE, request -> keyOf(request.getVolumeId()), this::stage)
-        .change(CsiMethods.UNSTAGE, request -> keyOf(request.getVolumeId()), this::unstage)
-        .change(CsiMethods.PUBLISH, Csi.NodePublishRequest::getTargetPath, this::publish)
-        .change(CsiMethods.UNPUBLISH, Csi.NodePathRequest::getPath, this::unpublish)
-        .change(CsiMethods.NODE_EXPAND, request -> keyOf(request.getVolumeId()), this::expand)
-        .read(CsiMethods.STATS, this::stats);
+        .change(
+            NodeGrpc.getNodeStageVolumeMethod(),
+            request -> keyOf(request.getVolumeId()),
+            this::stage)
+        .change(
+            NodeGrpc.getNodeUnstageVolumeMethod(),
+            request -> keyOf(request.getVolumeId()),
+            this::unstage)
+        .change(
+            NodeGrpc.getNodePublishVolumeMethod(),
+            Csi.NodePublishRequest::getTargetPath,
+            this::publish)
+        .change(
+            NodeGrpc.getNodeUnpublishVolumeMethod(), Csi.NodePathRequest::getPath, this::unpublish)
+        .change(
+            NodeGrpc.getNodeExpandVolumeMethod(),
+            request -> keyOf(request.getVolumeId()),
+            this::expand)
+        .read(NodeGrpc.getNodeGetVolumeStatsMethod(), this::stats);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.csi.node;
 
-import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.proto.Kubelet;
+import io.sandrift.deploy.csi.proto.RegistrationGrpc;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import java.nio.file.Path;
@@ -21,16 +21,16 @@ public final class Registration {
   public static GrpcEndpoint of(Path socket) {
     return new GrpcEndpoint()
         .read(
-            CsiMethods.REGISTRATION_INFO,
+            RegistrationGrpc.getGetInfoMethod(),
             none ->
-                Csi.PluginInfo.newBuilder()
+                Kubelet.PluginInfo.newBuilder()
                     .setType("CSIPlugin")
                     .setName(IdentityService.DRIVER)
                     .setEndpoint(socket.toString())
                     .addSupportedVersions("1.0.0")
                     .build())
         .read(
-            CsiMethods.REGISTRATION_STATUS,
+            RegistrationGrpc.getNotifyRegistrationStatusMethod(),
             status -> {
               if (status.getPluginRegistered()) {
                 LOG.info("Kubelet has registered the driver");

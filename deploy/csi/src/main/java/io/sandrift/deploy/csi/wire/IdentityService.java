@@ -1,6 +1,7 @@
 package io.sandrift.deploy.csi.wire;
 
 import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.proto.IdentityGrpc;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,14 +39,14 @@ public final class IdentityService {
             .build();
     endpoint
         .read(
-            CsiMethods.PLUGIN_INFO,
+            IdentityGrpc.getGetPluginInfoMethod(),
             none ->
                 Csi.GetPluginInfoResponse.newBuilder()
                     .setName(DRIVER)
                     .setVendorVersion(version)
                     .build())
-        .read(CsiMethods.PLUGIN_CAPABILITIES, none -> capabilities)
-        .read(CsiMethods.PROBE, none -> EMPTY);
+        .read(IdentityGrpc.getGetPluginCapabilitiesMethod(), none -> capabilities)
+        .read(IdentityGrpc.getProbeMethod(), none -> EMPTY);
   }
 
   public static Csi.Capabilities capabilities(int... types) {
