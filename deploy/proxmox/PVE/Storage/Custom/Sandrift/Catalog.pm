@@ -80,7 +80,7 @@ sub clone ($self, $name, $snapshot, $base) {
 # Returns the new size.
 sub grow ($self, $disk, $bytes) {
     my $size = _rounded($bytes);
-    _pass_on_warnings($self->{api}->request(PUT => "$disk->{path}/size", body => { sizeBytes => $size }));
+    _pass_on_warnings($self->{api}->request(PUT => "$disk->{path}/properties", body => { sizeBytes => $size }));
     return $size;
 }
 
@@ -88,7 +88,8 @@ sub grow ($self, $disk, $bytes) {
 sub set_name ($self, $item, $name) {
     my $is_disk = index($item->{id}, q{:}) < 0;
     my %labels = ($NAME => $name, $is_disk ? ($GUEST => _guest($name)) : ());
-    $self->{api}->request(PUT => "$item->{path}/labels", body => { labels => $self->_labels(%labels) });
+    my $route = $is_disk ? 'properties' : 'labels';
+    $self->{api}->request(PUT => "$item->{path}/$route", body => { labels => $self->_labels(%labels) });
     return;
 }
 

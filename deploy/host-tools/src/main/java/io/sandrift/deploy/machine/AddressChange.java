@@ -23,9 +23,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
@@ -159,8 +157,7 @@ record AddressChange(
                   .withAddress(self.number(), self.address())
                   .equals(ensemble.roster());
       if (isMove) {
-        requireMovable(
-            ensemble, site.map(ClusterEndpoints::names).orElse(Map.of()).keySet(), moves, self);
+        requireMovable(ensemble, moves, self);
       }
       if (isMove && !isToldEverywhere) {
         if (isNeeded(ensemble)) {
@@ -181,23 +178,13 @@ record AddressChange(
     }
   }
 
-  /**
-   * Refuses moves that the running machines wouldn't follow.
-   *
-   * @param upgraded the names of the machines that would apply a move as ZooKeeper's leader
-   */
-  static void requireMovable(
-      EnsembleState ensemble, Set<String> upgraded, AddressMoves moves, Machine self) {
+  /** Refuses moves that the running machines wouldn't follow. */
+  static void requireMovable(EnsembleState ensemble, AddressMoves moves, Machine self) {
     for (Machine other : ensemble.roster().machines()) {
       if (other.number() == self.number() || !ensemble.runs(other)) {
         continue;
       }
-      if (!upgraded.contains(other.name())) {
-        throw new CommandFailure(
-            ExitCode.CONFLICT,
-            "machine %s runs an older version, which can't change addresses; upgrade it, and restart its sandrift-zookeeper"
-                .formatted(other.name()));
-      }
+
       if (moves.addresses().containsKey(other.address())) {
         throw new CommandFailure(
             ExitCode.CONFLICT,

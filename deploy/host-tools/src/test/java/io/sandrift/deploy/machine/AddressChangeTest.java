@@ -9,7 +9,6 @@ import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.server.node.member.AddressMoves;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AddressChangeTest {
@@ -18,21 +17,16 @@ class AddressChangeTest {
   private static final Machine DOWN = machine(3, "down");
 
   @Test
-  void aRunningMachineOfAnOlderVersionPreventsAMove() {
-    assertThatCode(() -> move(SELF, Set.of())).hasMessageContaining("up runs an older version");
-  }
-
-  @Test
   void anotherMachineIsNotMovedWhileItRuns() {
-    assertThatCode(() -> move(UP, Set.of("up"))).hasMessageContaining("up still runs");
+    assertThatCode(() -> move(UP)).hasMessageContaining("up still runs");
   }
 
   @Test
   void aStoppedMachineMayBeMoved() {
-    assertThatCode(() -> move(DOWN, Set.of("up"))).doesNotThrowAnyException();
+    assertThatCode(() -> move(DOWN)).doesNotThrowAnyException();
   }
 
-  private static void move(Machine moved, Set<String> upgraded) {
+  private static void move(Machine moved) {
     EnsembleState ensemble =
         new EnsembleState(
             new Roster(4, List.of(SELF, UP, DOWN), List.of()),
@@ -40,7 +34,7 @@ class AddressChangeTest {
             1,
             Map.of(UP.number(), new MemberStatus(true, 0, "")));
     AddressChange.requireMovable(
-        ensemble, upgraded, new AddressMoves(Map.of(moved.address(), "10.0.0.1")), SELF);
+        ensemble, new AddressMoves(Map.of(moved.address(), "10.0.0.1")), SELF);
   }
 
   private static Machine machine(int number, String name) {

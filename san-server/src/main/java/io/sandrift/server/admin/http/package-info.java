@@ -17,7 +17,7 @@
  *       src/main/resources}. An object that fits in 120 columns takes one line. Refusals and roles
  *       are added automatically. Begin the {@code summary} of a change with a short imperative
  *       clause: the dashboard's History shows it.
- *   <li>List it in {@code node.AdminStage}.
+ *   <li>List it in {@code node.AdminResources}.
  *   <li>Add its command below {@code io.sandrift.volume.cli}, and regenerate {@code
  *       docs/commands.md} as {@code ReferencePagesTest} describes.
  * </ol>

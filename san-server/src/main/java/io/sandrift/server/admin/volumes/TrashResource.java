@@ -84,7 +84,7 @@ public final class TrashResource implements AdminResource {
                         lineageLookup.ofListed(volume),
                         Objects.requireNonNull(usage.get(volume.lineage()))))
             .toList();
-    exchange.answer(new TrashView(trash.retention().toSeconds(), List.of(), entries));
+    exchange.answer(new TrashView(trash.retention().toSeconds(), entries));
   }
 
   private static TrashView.Entry view(Volume volume, NamedLineage family, UsageQuery.Share usage) {

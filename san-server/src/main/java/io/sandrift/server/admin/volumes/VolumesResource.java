@@ -82,10 +82,6 @@ public final class VolumesResource implements AdminResource {
             Role.OPERATOR.orPrefix(),
             exchange -> change(exchange, "sizeBytes"))
         .put(
-            "/v1/volumes/{name}/multipath",
-            Role.OPERATOR.orPrefix(),
-            exchange -> change(exchange, "multipath"))
-        .put(
             "/v1/volumes/{name}/labels",
             Role.OPERATOR.orPrefix(),
             exchange -> change(exchange, Labels.FIELD))

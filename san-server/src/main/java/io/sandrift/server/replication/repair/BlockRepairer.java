@@ -54,7 +54,7 @@ public final class BlockRepairer implements AutoCloseable {
   private final Replication replication;
   private final VolumeCatalog catalog;
   private final UnverifiedBlockResolver doubts;
-  private final Worker thread = new Worker("mending");
+  private final Worker thread = new Worker("block-repair");
   private final Worker doubtThread = new Worker("doubts");
   private volatile Round last = Round.NONE;
 

@@ -424,13 +424,9 @@ class AdminServerTest {
   void everyOperationOfTheDescriptionExists(String method, String path) throws Exception {
     send("POST", "/v1/volumes", GIB);
     String body =
-        path.endsWith("/multipath")
-            ? "{\"multipath\":true}"
-            : path.endsWith("/labels")
-                ? "{\"labels\":{\"tier\":\"gold\"}}"
-                : method.equals("PATCH") || method.equals("PUT")
-                    ? "{\"sizeBytes\":1073741824}"
-                    : GIB;
+        path.endsWith("/labels")
+            ? "{\"labels\":{\"tier\":\"gold\"}}"
+            : method.equals("PATCH") || method.equals("PUT") ? "{\"sizeBytes\":1073741824}" : GIB;
     int status = send(method, path.replace("{name}", "demo"), body).statusCode();
     assertThat(status).isBetween(200, 204);
   }

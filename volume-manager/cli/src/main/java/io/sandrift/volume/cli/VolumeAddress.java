@@ -162,7 +162,7 @@ public final class VolumeAddress {
   public void grow(long sizeBytes) {
     server()
         .put(
-            name.path() + "/size",
+            name.path() + "/properties",
             JsonNodeFactory.instance.objectNode().put("sizeBytes", sizeBytes));
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param subject the identity provider's id of a person who has signed in there
  * @param from the address that the request came from
  * @param detail why it was refused; empty if it wasn't
- * @param description null from older servers, and the oldest have no {@code summary} either
+ * @param description the summary, with the route of a change in plain language
  * @param count how many logins the entry stands for
  * @param id of an event that every server keeps
  * @param sequence its number in its series, at the server that recorded it

@@ -31,12 +31,12 @@ public record ServerScrubView(
     RUNNING,
     /** It compares replicas. */
     COMPARING,
-    /** It repairs damaged blocks. Answers have the released name {@code mending}. */
+    /** It repairs damaged blocks. */
     REPAIRING;
 
     @Override
     public String toString() {
-      return this == REPAIRING ? "mending" : name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

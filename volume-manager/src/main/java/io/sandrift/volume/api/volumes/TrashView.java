@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The deleted volumes that can still be restored, the newest first.
  *
  * @param retentionSeconds 0 if deletions are final
- * @param olderServers always empty; kept for the clients that read it
  */
 @AnswerOf("GET /v1/trash")
-public record TrashView(long retentionSeconds, List<String> olderServers, List<Entry> volumes) {
+public record TrashView(long retentionSeconds, List<Entry> volumes) {
 
   /**
    * A volume in the trash.

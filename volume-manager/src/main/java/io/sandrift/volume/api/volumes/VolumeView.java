@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
   "PATCH /v1/volumes/{name}",
   "PUT /v1/volumes/{name}/properties",
   "PUT /v1/volumes/{name}/size",
-  "PUT /v1/volumes/{name}/multipath",
   "PUT /v1/volumes/{name}/labels",
   "PUT /v1/volumes/{name}/name",
   "PUT /v1/volumes/{name}/protection",

@@ -129,7 +129,7 @@ final class VolumeCalls {
     if (volume.sizeBytes() < request.getCapacityRange().getRequiredBytes()) {
       volume =
           cluster.put(
-              path + "/size",
+              path + "/properties",
               Json.MAPPER
                   .createObjectNode()
                   .put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), 0)),
@@ -230,7 +230,8 @@ final class VolumeCalls {
             ? asked.path("replicas").asInt()
             : cluster.get("/v1/volume-defaults", VolumeDefaultsView.class).replicas();
     String diskClass = asked.path("diskClass").asText().toLowerCase(Locale.ROOT);
-    JsonNode space = diskClass.isEmpty() ? cluster.get("/v1/quota") : freeSpaceByClass();
+    JsonNode space =
+        diskClass.isEmpty() ? cluster.get("/v1/quota") : cluster.get("/v1/quota?classes=true");
     long all = space.path("freeBytes").asLong();
     JsonNode byClass = space.path("freeBytesByClass");
     long inClass = byClass.isEmpty() ? all : byClass.path(diskClass).asLong();
@@ -242,18 +243,6 @@ final class VolumeCalls {
                 ? free
                 : Math.min(free, Math.max(0, quota - space.path("usedBytes").asLong())))
         .build();
-  }
-
-  /** Servers of 0.3 refuse the parameter, and know only the whole cluster's free space. */
-  private JsonNode freeSpaceByClass() {
-    try {
-      return cluster.get("/v1/quota?classes=true");
-    } catch (CsiException refusal) {
-      if (refusal.code() != Status.Code.INVALID_ARGUMENT) {
-        throw refusal;
-      }
-      return cluster.get("/v1/quota");
-    }
   }
 
   /**

@@ -5,7 +5,6 @@ import io.sandrift.volume.api.audit.AuditView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
-import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.Terminal;
@@ -89,22 +88,12 @@ public final class AuditCommand implements Runnable {
           "The entries of server %s come from its copy at server %s, which was complete at %s."
               .formatted(copy.server(), copy.keptBy(), PeriodOptions.shown(copy.completeAt())));
     }
-    MissingServersWarning.print(audit.json(), shared.err());
+    MissingServersWarning.print(audit.value().missing(), shared.err());
   }
 
   private Answer<AuditView> ask(String path) {
-    AdminClient server = shared.connect();
-    try {
-      return server.get(
-          path + AdminClient.parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds)),
-          AuditView.class);
-    } catch (CommandFailure e) {
-      if (kinds.isEmpty() && String.valueOf(e.getMessage()).contains("unknown parameter 'kind'")) {
-        // The server is older, and logs only changes.
-        return server.get(path, AuditView.class);
-      }
-      throw e;
-    }
+    String kind = AdminClient.parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds));
+    return shared.connect().get(path + kind, AuditView.class);
   }
 
   /** Only a terminal gets wrapped lines, so that grep finds whole entries. */
@@ -123,16 +112,9 @@ public final class AuditCommand implements Runnable {
           cell(entry.server()),
           entry.id() != null ? "-" : cell(entry.outcome()),
           cell(entry.trace()),
-          what(entry));
+          Objects.requireNonNullElse(entry.description(), ""));
     }
     return table;
-  }
-
-  /** Older servers send no description, and the oldest no summary either. */
-  private static String what(AuditEntryView entry) {
-    return entry.description() != null
-        ? entry.description()
-        : Objects.requireNonNullElse(entry.summary(), entry.request() + " " + entry.detail());
   }
 
   private static String cell(String text) {

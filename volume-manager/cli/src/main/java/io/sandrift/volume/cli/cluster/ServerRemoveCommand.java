@@ -11,7 +11,6 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
@@ -107,19 +106,8 @@ public final class ServerRemoveCommand implements Runnable {
   }
 
   private AddressUsersView addressUsers(AdminClient client) {
-    try {
-      return client
-          .get(
-              ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/address-users",
-              AddressUsersView.class)
-          .value();
-    } catch (CommandFailure e) {
-      // Release 0.7 lacks the route. An unknown server is reported by the removal itself.
-      if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 404) {
-        return NO_ADDRESS_USERS;
-      }
-      throw e;
-    }
+    String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/address-users";
+    return client.get(path, AddressUsersView.class).value();
   }
 
   private static boolean hasTrash(AdminClient client) {

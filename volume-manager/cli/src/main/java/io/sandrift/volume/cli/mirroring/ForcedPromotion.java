@@ -51,14 +51,9 @@ final class ForcedPromotion {
     return risks;
   }
 
-  /** A server of 0.7 doesn't say which point opens, and always opens the newest. */
   private static Optional<MirrorView.Point> opening(MirrorView mirror, @Nullable String wanted) {
     String name = wanted == null ? mirror.opens() : wanted;
-    if (name == null
-        && !mirror.points().isEmpty()
-        && mirror.departed().stream().noneMatch(MirrorView.Departed::held)) {
-      return Optional.of(newest(mirror));
-    }
+
     return mirror.points().stream().filter(point -> point.name().equals(name)).findAny();
   }
 

@@ -46,7 +46,7 @@ final class MirrorDeleteCommand implements Runnable {
                 .formatted(
                     volumes(before),
                     before.name(),
-                    deletesPoints || isServerOlder(before) ? " with its recovery points" : ""));
+                    deletesPoints ? " with its recovery points" : ""));
     api.delete(before.name(), isForced, deletesPoints);
     shared.printResult(
         Json.MAPPER.createObjectNode().put("deleted", before.name()),
@@ -55,16 +55,11 @@ final class MirrorDeleteCommand implements Runnable {
             ? "They no longer follow %s%s."
                 .formatted(
                     before.pair(),
-                    deletesPoints || isServerOlder(before)
+                    deletesPoints
                         ? "; 'sandrift volume delete' frees their space"
                         : ". The recovery points remain as snapshots; 'sandrift snapshot list' shows them")
             : "To open the copies at %s, run there: sandrift mirror delete %s"
                 .formatted(before.pair(), before.name()));
-  }
-
-  /** A server of 0.7 always deletes the points. */
-  private static boolean isServerOlder(MirrorView mirror) {
-    return mirror.keepSeconds() == 0;
   }
 
   private static String volumes(MirrorView mirror) {

@@ -90,9 +90,7 @@ final class MirrorTables {
       table.row("Label", mirror.label());
     }
     table.row("Every", MirrorWords.interval(mirror));
-    if (mirror.keepSeconds() > 0) {
-      table.row("Points kept for", MirrorWords.keep(mirror));
-    }
+    table.row("Points kept for", MirrorWords.keep(mirror));
     return table.row("Verified", verified(mirror)).row("Epoch", Long.toString(mirror.epoch()));
   }
 

@@ -45,7 +45,7 @@ final class MirrorWords {
         : cause;
   }
 
-  /** What is wrong, and what helps. A server of 0.7 has only one piece of advice. */
+  /** What is wrong, and what helps. */
   static List<String> advice(MirrorView view) {
     return Stream.concat(
             Stream.of(view.advice()), view.problems().stream().map(MirrorView.Problem::advice))

@@ -41,7 +41,7 @@ final class VolumeLabelCommand implements Runnable {
   public void run() {
     ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
     Answer<VolumeView> volume =
-        shared.connect().put(name.path() + "/labels", request, VolumeView.class);
+        shared.connect().put(name.path() + "/properties", request, VolumeView.class);
     shared.print(volume, VolumeViews::one);
   }
 }

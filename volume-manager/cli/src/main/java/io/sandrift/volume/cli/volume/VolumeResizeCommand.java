@@ -57,7 +57,7 @@ final class VolumeResizeCommand implements Runnable {
     ByteSize wanted = size.from(present.sizeBytes()).roundedUpTo(Math.max(1, present.blockBytes()));
     Answer<VolumeView> volume =
         server.put(
-            path + "/size",
+            path + "/properties",
             JsonNodeFactory.instance.objectNode().put("sizeBytes", wanted.bytes()),
             VolumeView.class);
     shared.print(volume, VolumeViews::one);

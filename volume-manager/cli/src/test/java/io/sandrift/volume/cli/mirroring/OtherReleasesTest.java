@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The mirror commands against a server that sends more or fewer fields, and unknown values. */
+/** The mirror commands against a server that sends further fields, and unknown values. */
 class OtherReleasesTest {
 
   private static final String SHOP = "GET /v1/mirrors/shop";
@@ -100,14 +100,6 @@ class OtherReleasesTest {
 
     assertThat(site.run(line.split(" ")).exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(site.requests()).containsOnlyKeys(SHOP);
-  }
-
-  @Test
-  void aMirrorWithoutTheLaterFieldsIsShown() {
-    site.answer(
-        SHOP, mirror("shop", STANDBY, ACTIVE).remove(List.of("site", "problems", "departed")));
-
-    assertThat(site.run("status", "shop").out()).containsPattern("Here:? +standby\\R");
   }
 
   private static ObjectNode newer() {

@@ -69,7 +69,7 @@ final class ScriptedSite implements AutoCloseable {
             List.of("db", "log"),
             List.of(),
             List.of(new MirrorView.Point("mirror-1", SYNCED.minus(Duration.ofDays(5)), 2, false)),
-            null,
+            role == MirrorRole.STANDBY ? "mirror-1" : null,
             null,
             null,
             null,

@@ -34,7 +34,8 @@ function labelForm(kind, { name, labels }) {
         obstacle: !changes.length && "Add, change or remove a label.",
         command: [kind, "label", name, ...changes.map(([key, value]) => (value === null ? `${key}-` : `${key}=${value}`))],
         async run() {
-          const changed = await send("PUT", `/v1/${kind}s/${name}/labels`, { labels: Object.fromEntries(changes) });
+          const path = kind === "volume" ? `/v1/volumes/${name}/properties` : `/v1/snapshots/${name}/labels`;
+          const changed = await send("PUT", path, { labels: Object.fromEntries(changes) });
           return { text: `${name} has ${many(pairs(changed.labels).length, "label")}.` };
         },
       };

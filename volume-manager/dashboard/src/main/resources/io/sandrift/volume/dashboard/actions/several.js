@@ -56,7 +56,7 @@ export const labelSeveral = {
     plan: ({ key, value }) => ({
       notes: [listed(names), "Their other labels stay."],
       commands: names.map((name) => ["volume", "label", name, value ? `${key}=${value}` : `${key}-`]),
-      run: () => changeEach(names, "Changed", (name) => send("PUT", `/v1/volumes/${name}/labels`, { labels: { [key]: value || null } })),
+      run: () => changeEach(names, "Changed", (name) => send("PUT", `/v1/volumes/${name}/properties`, { labels: { [key]: value || null } })),
     }),
   }),
 };

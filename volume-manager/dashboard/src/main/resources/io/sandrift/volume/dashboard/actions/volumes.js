@@ -193,7 +193,7 @@ export const growVolume = {
           warnings,
           command: ["volume", "resize", name, { size: exactSize(sizeBytes) }],
           async run() {
-            const grown = await send("PUT", `/v1/volumes/${name}/size`, { sizeBytes });
+            const grown = await send("PUT", `/v1/volumes/${name}/properties`, { sizeBytes });
             return {
               text: `${name} has grown.`,
               numbers: [sizes(grown.sizeBytes)],
