@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** What the guides tell people to type is accepted, and what they point at is there. */
@@ -151,6 +150,8 @@ class GuidesTest {
     return pages()
         // These two name the options of the benchmarks' scripts.
         .filter(page -> !page.endsWith("performance.md") && !page.endsWith("bench/README.md"))
+        // It names what was removed.
+        .filter(page -> !page.endsWith("CHANGELOG.md"))
         .map(
             page ->
                 DynamicTest.dynamicTest(
@@ -369,13 +370,7 @@ class GuidesTest {
   private static boolean hasOption(CommandLine command, String option) {
     return command.getCommandSpec().optionsMap().containsKey(option)
         || command.getCommandSpec().negatedOptionsMap().containsKey(option)
-        || command.getCommandSpec().options().stream().anyMatch(each -> wasCalled(each, option))
         || command.getSubcommands().values().stream().anyMatch(below -> hasOption(below, option));
-  }
-
-  /** The program also accepts the former name that an option's description gives. */
-  private static boolean wasCalled(OptionSpec option, String name) {
-    return String.join(" ", option.description()).contains("Formerly " + name + ".");
   }
 
   private static boolean leadsSomewhere(Path page, String link) throws IOException {

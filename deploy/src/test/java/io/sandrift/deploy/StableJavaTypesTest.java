@@ -20,8 +20,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The Java types that releases have offered keep their names and their public members. They are
- * listed in {@code stable-java-types.txt}.
+ * The Java types that today's manual offers keep their names and their public members, so that
+ * programs which follow it keep working. They are listed in {@code stable-java-types.txt}.
  */
 class StableJavaTypesTest {
 

@@ -103,7 +103,7 @@ public final class DemoCommand implements Runnable {
   private @Nullable Integer restartAfter;
 
   @Option(
-      names = {"--story", "--skew"},
+      names = "--story",
       description =
           "Play the story, in about a minute: hosts crowd on one server, Sandrift moves them, a"
               + " server is killed, and a summary says what the hosts measured.")
@@ -177,7 +177,7 @@ public final class DemoCommand implements Runnable {
     Path directory = Path.of(dataDir);
     if (story && slowDisk) {
       throw new ParameterException(
-          spec.commandLine(), "--slow-disk doesn't go with --story or --skew; choose one");
+          spec.commandLine(), "--slow-disk doesn't go with --story; choose one");
     }
     if (scene().isPresent() && servers == 1) {
       throw new ParameterException(

@@ -36,10 +36,8 @@ public final class SharedHelp {
       return; // 'help' has its own, and an alias leads here a second time.
     }
     command.mixinStandardHelpOptions(true).versionProvider(command.root().versionProvider());
-    FormerNames formerNames = new FormerNames();
     command.preprocessor(
         (words, spec, none, info) -> {
-          formerNames.preprocess(words, spec, none, info);
           DashedValues.allowIfUnambiguous(spec, words);
           return false;
         });

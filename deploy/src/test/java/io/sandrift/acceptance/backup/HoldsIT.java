@@ -147,13 +147,13 @@ class HoldsIT {
 
   @Test
   void aScheduleKeepsItsTimeOfDayUntilAnotherIsGiven() {
-    site.run("snapshot schedule db --every 1d --keep 3 --at 2:30 --zone Asia/Tokyo");
+    site.run("snapshot schedule db --every 1d --keep 3 --at 2:30 --time-zone Asia/Tokyo");
     site.eventually("snapshot schedule list", "T17:30:00Z +ok +02:30 Asia/Tokyo");
 
     assertThat(site.run("snapshot schedule db --every 1d --keep 5 --every 1w --keep 2"))
         .containsPattern("1d +5 .*02:30 Asia/Tokyo")
         .containsPattern("1w +2 .*00:00 UTC");
-    assertThat(site.run(2, "snapshot schedule db --every 1d --keep 5 --zone Tokyo"))
+    assertThat(site.run(2, "snapshot schedule db --every 1d --keep 5 --time-zone Tokyo"))
         .contains("'Tokyo' is no time zone");
   }
 

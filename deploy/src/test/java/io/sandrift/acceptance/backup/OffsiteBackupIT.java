@@ -315,13 +315,14 @@ class OffsiteBackupIT {
     String schedule = "backup schedule --label team=none --to nas ";
     site.run(
         schedule
-            + "--every 1d --keep 7 --at 02:30 --zone Asia/Tokyo --verify-every 2w --rate 1MiB/s");
+            + "--every 1d --keep 7 --at 02:30 --time-zone Asia/Tokyo --verify-every 2w --rate 1MiB/s");
 
     assertThat(site.run(schedule + "--every 1y --keep 3"))
         .containsPattern("2w +every 365d keep 3 at 02:30 Asia/Tokyo");
     assertThat(site.run(schedule + "--at 04:00 --verify-every never"))
         .containsPattern("never +every 365d keep 3 at 04:00 Asia/Tokyo");
-    assertThat(site.json(schedule + "--zone UTC").path("bytesPerSecond").asLong()).isEqualTo(MIB);
+    assertThat(site.json(schedule + "--time-zone UTC").path("bytesPerSecond").asLong())
+        .isEqualTo(MIB);
     assertThat(site.run(schedule + "--at 05:00")).contains("never");
     assertThat(site.json(schedule + "--rate 0").path("bytesPerSecond").asLong()).isZero();
   }

@@ -332,7 +332,7 @@ class DashboardAdminIT {
   @Test
   void anEditedSnapshotScheduleKeepsWhatWasNotChanged() throws Exception {
     run("volume create timed --size 1MiB");
-    run("snapshot schedule timed --every 1d --keep 7 --at 02:30 --zone Asia/Tokyo");
+    run("snapshot schedule timed --every 1d --keep 7 --at 02:30 --time-zone Asia/Tokyo");
     dashboard.open("/volumes/timed/snapshots");
 
     dashboard.act("edit-schedule", "every=2d");

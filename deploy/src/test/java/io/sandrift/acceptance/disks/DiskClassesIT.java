@@ -28,8 +28,10 @@ class DiskClassesIT {
     try (RestartableNode a = new RestartableNode(directory.resolve("a"), "a", "")) {
       a.start();
       TestDisks.add(a, "a", "fast");
-      a.run("disk set a:fast --class nvme");
-      a.run("disk add --directory --class HDD " + Files.createDirectory(a.disks().resolve("big")));
+      a.run("disk set a:fast --disk-class nvme");
+      a.run(
+          "disk add --directory --disk-class HDD "
+              + Files.createDirectory(a.disks().resolve("big")));
       a.run("volume create db --size 4MiB --partitions 2");
       a.volume("db").write(7, 0, 4 * MIB);
       await()
@@ -57,8 +59,10 @@ class DiskClassesIT {
           .start();
       a.run("balance set advise");
       TestDisks.add(a, "a", "fast");
-      a.run("disk set a:fast --class nvme");
-      a.run("disk add --directory --class hdd " + Files.createDirectory(a.disks().resolve("big")));
+      a.run("disk set a:fast --disk-class nvme");
+      a.run(
+          "disk add --directory --disk-class hdd "
+              + Files.createDirectory(a.disks().resolve("big")));
       a.run("volume create db --size 40MiB --partitions 8 --disk-class nvme");
       a.volume("db").write(7, 0, 29 * MIB);
 
@@ -88,14 +92,14 @@ class DiskClassesIT {
             new RestartableNode(directory.resolve("c"), "c", zookeeper.getConnectString())) {
       a.start();
       a.run("balance set off");
-      a.run("disk set a:data-dir --class nvme");
+      a.run("disk set a:data-dir --disk-class nvme");
       a.run("volume create db --size 16MiB --partitions 16 --replicas 1");
       a.volume("db").write(7, 0, 16 * MIB);
       b.launch();
       c.start();
       b.awaitStarted();
       a.eventually("repartition plan --add b --add c", "db");
-      b.run("disk set b:data-dir --class nvme");
+      b.run("disk set b:data-dir --disk-class nvme");
       a.run("volume set db --disk-class nvme");
 
       a.run("volume replicas db 2");

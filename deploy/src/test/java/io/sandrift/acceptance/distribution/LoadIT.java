@@ -157,7 +157,7 @@ class LoadIT {
               + metric.type().name().toLowerCase(Locale.ROOT));
     }
     // Some metrics are only there for volumes that have limits, sessions and reads.
-    Sandrift.runHere(server.admin(), 0, "volume limit --class default --min-iops 1");
+    Sandrift.runHere(server.admin(), 0, "volume limit --service-class default --min-iops 1");
     HttpResponse<String> page;
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice mounted = initiator.open(DeviceUrl.parse(server.url()))) {

@@ -78,23 +78,18 @@ class RepartitionIT {
   private final HttpClient http = HttpClient.newHttpClient();
   private int moves;
 
-  /**
-   * One cluster, as an operator would use it. The server that joins has the first id, and so is the
-   * one that rebalances by itself; a knee of 1 makes a single session a load.
-   */
+  /** One cluster, as an operator would use it. A knee of 1 makes a single session a load. */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void aServerJoinsAndIsRemovedAndHotPartitionsAreSpreadUnderVerifiedWrites() throws Exception {
-    try (RunningCluster cluster =
-        RunningCluster.start(
-            2, directory, "--load-knee", "1", "--repartition-auto-rebalance-interval", "1s")) {
+    try (RunningCluster cluster = RunningCluster.start(2, directory, "--load-knee", "1")) {
       cluster.sandrift("policy", "set", "default", "round-robin");
       // With two copies on two servers, no hot partition could move.
       cluster.createSingleCopy("v", 24 * MIB, 24);
       try (VerifiedLoad load = load(cluster, 24 * MIB)) {
         load.awaitSteps(1);
-        cluster.join("server-0", "--repartition-auto-rebalance", "true");
-        String added = awaitPlan(cluster, "auto-rebalance");
+        cluster.join("server-0");
+        String added = run(cluster, "{\"add\":[\"server-0\"]}");
         awaitState(cluster, added, "done");
         awaitPartitions(cluster, "server-0", 7, 9);
         JsonNode plan = JSON.readTree(body(cluster.server(1), plans(added))).path("plan");
@@ -382,17 +377,6 @@ class RepartitionIT {
     } catch (RuntimeException e) {
       throw new AssertionError("plan " + plan + " is not " + state + ":\n" + last[0], e);
     }
-  }
-
-  /** Waits until the newest plan is a plan that this user began, and returns it. */
-  private String awaitPlan(RunningCluster cluster, String by) {
-    return await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> JSON.readTree(body(cluster.server(1), "/v1/repartition/plans")).at("/plans/0"),
-            plan -> plan.path("by").asText().equals(by))
-        .path("id")
-        .asText();
   }
 
   /** The session that uses a volume, once it is the only one. */

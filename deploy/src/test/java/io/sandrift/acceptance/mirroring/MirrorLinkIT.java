@@ -94,15 +94,15 @@ class MirrorLinkIT extends PairedSitesFixture {
 
   @Test
   @Tag("D8")
-  void aTokenOfRelease07PairsWithAWarning() throws Exception {
+  void aTokenOfRelease07IsRefused() throws Exception {
     ObjectNode token =
         Json.read(
             TokenText.decode(sites.renewal().substring("sdp1_".length()), 1), ObjectNode.class);
     token.remove("testsWayBack");
     token.withObjectProperty("endpoint").remove("namedAuthority");
 
-    assertThat(west.run(renewalWith("sdp1_" + TokenText.encode(Json.bytes(token)))))
-        .contains("Paired", "the link from east to west is untested");
+    assertThat(west.run(4, renewalWith("sdp1_" + TokenText.encode(Json.bytes(token)))))
+        .contains("site 'east' runs a release before 0.8");
   }
 
   @Test

@@ -104,7 +104,7 @@ class QosIT {
   void aMountedVolumeTakesTheLimitsOfItsNewClass() throws Exception {
     volume("demoted");
     read("demoted", 1, 1, 0);
-    sandrift(0, "volume limit --class copper --max-iops 2k");
+    sandrift(0, "volume limit --service-class copper --max-iops 2k");
 
     sandrift(0, "volume set demoted --service-class copper");
 
@@ -150,11 +150,13 @@ class QosIT {
     volume("bronze");
     read("bronze", 2, 16, 0);
 
-    sandrift(0, "volume limit --class bronze --max-iops 20 --max-bandwidth 10MB/S --burst 1.1X:1M");
+    sandrift(
+        0,
+        "volume limit --service-class bronze --max-iops 20 --max-bandwidth 10MB/S --burst 1.1X:1M");
 
     awaitSaid("volume limit bronze", "20 (from class bronze)", "1.1x:60s", "waiting for the limit");
     assertThat(sandrift(0, "volume limit")).contains("bronze", "10MB/s");
-    sandrift(0, "volume limit --class bronze --clear");
+    sandrift(0, "volume limit --service-class bronze --clear");
     assertThat(sandrift(0, "volume limit")).doesNotContain("bronze");
   }
 
@@ -162,7 +164,7 @@ class QosIT {
   void mistakesAreAnsweredWithWhatToType() {
     assertThat(sandrift(2, "volume limit db --max-bandwidth fast")).contains("such as 200MiB/s");
     assertThat(sandrift(2, "volume limit db --burst twice")).contains("such as 2x:60s");
-    assertThat(sandrift(2, "volume limit --class db --max-iops 10 --min-iops 20"))
+    assertThat(sandrift(2, "volume limit --service-class db --max-iops 10 --min-iops 20"))
         .contains("lower --min-iops");
     assertThat(sandrift(2, "volume limit --max-iops 10")).contains("--service-class");
   }

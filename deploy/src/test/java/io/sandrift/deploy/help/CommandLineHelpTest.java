@@ -107,23 +107,6 @@ class CommandLineHelpTest {
 
   @ParameterizedTest
   @CsvSource({
-    "disk set a:d1 --class x, --disk-class",
-    "disk add /d --class=x, --disk-class",
-    "disk replace a:d1 /d --class x, --disk-class",
-    "volume limit --class x, --service-class",
-    "backup schedule --class x, --service-class",
-    "backup schedule db --zone x, --time-zone",
-    "snapshot schedule db --zone x, --time-zone",
-    "cluster join token --zone x, --zone"
-  })
-  void releasedSpellingsAreAccepted(String line, String option) {
-    var parsed = SANDRIFT.parseArgs(line.split(" ")).subcommand().subcommand();
-
-    assertThat(parsed.matchedOptionValue(option, "")).isEqualTo("x");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
     "'balance set ', off advise roles full",
     "balance set -o json --allow-aside r, roles",
     "'balance set full ', ''",

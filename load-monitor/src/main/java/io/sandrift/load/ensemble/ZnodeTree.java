@@ -77,8 +77,6 @@ public enum ZnodeTree {
   GROUP_PORTALS("group-portals", Recovery.LEAVES),
   PATHS("paths", Recovery.LEAVES),
   SIDES("sides", Recovery.LEAVES),
-  /** Only servers of 0.5 write here. */
-  SPLITS("splits", Recovery.LEAVES),
   ALERTS("alerts", Recovery.LEAVES),
   OUTBOXES("outboxes", Recovery.LEAVES),
   RESTART_LOCK("restart-lock", Recovery.LEAVES),

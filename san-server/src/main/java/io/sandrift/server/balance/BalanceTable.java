@@ -1,7 +1,5 @@
 package io.sandrift.server.balance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
@@ -43,7 +41,6 @@ public final class BalanceTable implements Standings, AutoCloseable {
   private static final String KEY = "state";
 
   private final CuratorFramework zookeeper;
-  private final BalanceMode defaultMode;
   private final ZnodeTable<BalanceState> table;
   private final Map<ServerId, ZnodeTable<Locations>> locations = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -52,36 +49,17 @@ public final class BalanceTable implements Standings, AutoCloseable {
   /** The slow disks and servers that are avoided or set aside. */
   private volatile Map<ServerId, List<SlowPart>> byServer = Map.of();
 
-  /**
-   * @param defaultMode the mode of a cluster that was upgraded
-   */
-  public BalanceTable(CuratorFramework zookeeper, BalanceMode defaultMode) {
+  public BalanceTable(CuratorFramework zookeeper) {
     this.zookeeper = zookeeper;
-    this.defaultMode = defaultMode;
     this.table =
         ZnodeTable.single(
             zookeeper,
             ZnodeTree.BALANCE.path(),
             KEY,
             new ZnodeTable.Format<>(
-                BalanceTable::stored,
+                state -> Json.stored(FORMAT, state),
                 znode -> Json.readStored(znode.getData(), FORMAT, BalanceState.class),
                 CatalogException::ofTable));
-  }
-
-  /**
-   * Encodes the state. Earlier versions would apply the standing "aside" to all replicas of a slow
-   * disk or server, so it is stored as "avoided", and only the list names the replicas that are set
-   * aside.
-   */
-  static byte[] stored(BalanceState state) {
-    ObjectNode fields = Json.MAPPER.valueToTree(state);
-    for (JsonNode slow : fields.path("slow")) {
-      if (!slow.path("aside").isEmpty()) {
-        ((ObjectNode) slow).put("standing", Standing.AVOIDED.toString());
-      }
-    }
-    return Json.stored(FORMAT, fields);
   }
 
   /** Blocks in a new cluster. */
@@ -108,8 +86,9 @@ public final class BalanceTable implements Standings, AutoCloseable {
     return modeOf(state());
   }
 
+  /** A cluster from before the planner has stored no mode. */
   BalanceMode modeOf(BalanceState state) {
-    return Objects.requireNonNullElse(state.mode(), defaultMode);
+    return Objects.requireNonNullElse(state.mode(), BalanceMode.ADVISE);
   }
 
   /** Blocks. */

@@ -158,7 +158,7 @@ public final class DataBalancer implements AutoCloseable {
     thread.close();
   }
 
-  public boolean mayMoveData() {
+  private boolean mayMoveData() {
     return table.mode() == BalanceMode.FULL;
   }
 
@@ -297,7 +297,6 @@ public final class DataBalancer implements AutoCloseable {
             now.shifts.all(),
             outcome.limits(),
             outcome.wantsCopies(),
-            mode == BalanceMode.FULL,
             null,
             now.planner.followingLineages(),
             null);
@@ -423,7 +422,6 @@ public final class DataBalancer implements AutoCloseable {
               shifts.getOrDefault(server, List.of()),
               all.limits(),
               all.wantsCopies(),
-              all.evensSpace(),
               all.wantedLineage(),
               all.followingLineages(),
               restrainedAt(now.lastReports.get(server)));

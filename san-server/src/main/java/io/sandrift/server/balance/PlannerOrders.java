@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that dies leaves nothing behind.
  *
  * @param shifts the replica moves in progress that concern this server
- * @param evensSpace whether the planner moves data off filling disks; only servers of 0.3.0 read it
  * @param followingLineages the lineages (volumes with their snapshots and clones) of which the
- *     report is to list all replicas; null from release 0.5
+ *     report is to list all replicas
  * @param wantedLineage a further such lineage, from a master of release 0.8
  * @param restrained the lineages in use at this server of which less than all copies would follow a
  *     session; null from release 0.8, whose master lets nothing follow within minutes
@@ -31,7 +30,6 @@ record PlannerOrders(
     List<ReplicaMove> shifts,
     List<NeighbourLimit> limits,
     boolean wantsCopies,
-    boolean evensSpace,
     @Nullable VolumeId wantedLineage,
     @Nullable List<VolumeId> followingLineages,
     @Nullable List<Restrained> restrained) {
@@ -40,18 +38,11 @@ record PlannerOrders(
   record Restrained(VolumeId lineage, Following following) {}
 
   static final PlannerOrders NONE =
-      new PlannerOrders(Set.of(), List.of(), List.of(), false, false, null, null, null);
+      new PlannerOrders(Set.of(), List.of(), List.of(), false, null, null, null);
 
   PlannerOrders withoutTests() {
     return new PlannerOrders(
-        Set.of(),
-        shifts,
-        limits,
-        wantsCopies,
-        evensSpace,
-        wantedLineage,
-        followingLineages,
-        restrained);
+        Set.of(), shifts, limits, wantsCopies, wantedLineage, followingLineages, restrained);
   }
 
   /** The most that would follow a lineage's session, as far as the master is concerned. */

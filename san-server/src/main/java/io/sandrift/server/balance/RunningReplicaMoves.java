@@ -124,7 +124,7 @@ final class RunningReplicaMoves {
             .toList();
   }
 
-  /** An earlier server echoes a move without the figures that it doesn't know. */
+  /** A move is identified by its replica and its two ends; its figures of load don't matter. */
   private static boolean isSame(ReplicaMove one, ReplicaMove other) {
     return one.copy().lineage().equals(other.copy().lineage())
         && one.copy().partition() == other.copy().partition()

@@ -115,8 +115,7 @@ public final class MirrorViews {
         pair.limits().quotaBytes(),
         records.standbyBytes(pair.name()),
         pair.limits().bytesPerSecond(),
-        pair.failure().isEmpty() ? pair.refusal() : pair.failure(),
-        null);
+        pair.failure().isEmpty() ? pair.refusal() : pair.failure());
   }
 
   /** The state of each mirror, without the rest of its view, which costs much more. */

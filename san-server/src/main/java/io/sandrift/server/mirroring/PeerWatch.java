@@ -43,7 +43,9 @@ record PeerWatch(Site site, MirrorRecords records, Pairs pairs) {
       note(pair, String.valueOf(e.getMessage()));
       return;
     }
-    pairs.noteAnswer(pair, state.addresses());
+    if (state.addresses() != null) {
+      pairs.noteAnswer(pair, state.addresses());
+    }
     for (Mirror mirror : before) {
       MirrorReport report = state.of(mirror.id()).orElse(null);
       try {

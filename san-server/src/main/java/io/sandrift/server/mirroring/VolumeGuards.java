@@ -43,10 +43,7 @@ public final class VolumeGuards {
       refuseAtStandby(before, "limits", (mirror, member) -> true);
     }
     if (before.live().multipath() != after.live().multipath()) {
-      refuseAtStandby(
-          before,
-          "multipath setting",
-          (mirror, member) -> mirror.peer() != null && mirror.peer().readiness().isKnown());
+      refuseAtStandby(before, "multipath setting", (mirror, member) -> true);
     }
   }
 

@@ -131,14 +131,9 @@ record BalancingStage(
     }
   }
 
-  void startRepartition(NodeSettings settings) {
+  void startRepartition() {
     repartitioner.start();
     reconciler.start();
     data.balancer().start();
-    if (settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE)) {
-      repartitioner.startAutoRebalance(
-          settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE_INTERVAL),
-          data.balancer()::mayMoveData);
-    }
   }
 }

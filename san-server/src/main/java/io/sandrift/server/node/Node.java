@@ -225,7 +225,7 @@ public final class Node implements AutoCloseable {
     parts.add(new MapUpgrade(storage, cluster, volumes)).start();
     cluster.portals().server().distributeBy(distribution);
     distribution.beginServing();
-    balancing.startRepartition(settings);
+    balancing.startRepartition();
     volumes
         .data()
         .disks()

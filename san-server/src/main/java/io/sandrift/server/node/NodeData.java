@@ -12,7 +12,6 @@ import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.partition.PartitionStateWriter;
@@ -95,11 +94,7 @@ record NodeData(
     parts.add(replication).start();
     ServerDepartures departures =
         new ServerDepartures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
-    BalanceMode unlessSet =
-        settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE)
-            ? BalanceMode.FULL
-            : BalanceMode.ADVISE;
-    BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper(), unlessSet));
+    BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper()));
     return new NodeData(
         guard,
         disks,

@@ -746,20 +746,6 @@ public final class ServerSettings {
           10_000,
           "Number of placement decisions that this server remembers.");
 
-  public static final Setting<Boolean> REPARTITION_AUTO_REBALANCE =
-      declare(
-          "repartition.auto-rebalance",
-          SettingType.flag(),
-          false,
-          "Give an empty server its share at once. The planner's mode then defaults to full.");
-
-  public static final Setting<Duration> REPARTITION_AUTO_REBALANCE_INTERVAL =
-      declare(
-          "repartition.auto-rebalance-interval",
-          SettingType.duration(Duration.ofSeconds(1), Duration.ofHours(1)),
-          Duration.ofSeconds(20),
-          "Interval of the checks of repartition.auto-rebalance; it acts after three equal results in a row.");
-
   public static final Setting<Duration> SHUTDOWN_TIMEOUT =
       declare(
           "shutdown.timeout",

@@ -103,7 +103,7 @@ class BalanceAgentTest {
     db = server.add("db", 2);
     server.write(db, 0);
     PeerCalls calls = peers.at(A);
-    table = new BalanceTable(ENSEMBLE.client(), BalanceMode.FULL);
+    table = new BalanceTable(ENSEMBLE.client());
     table.start(true);
     qos =
         new Qos(
@@ -153,7 +153,7 @@ class BalanceAgentTest {
   @Test
   void copiesAreListedOnlyOnRequest() {
     PlannerOrders wanting =
-        new PlannerOrders(Set.of(), List.of(), List.of(), true, true, null, null, null);
+        new PlannerOrders(Set.of(), List.of(), List.of(), true, null, null, null);
 
     assertThat(ask(PlannerOrders.NONE).report().disks().get(0).copies()).isEmpty();
     assertThat(ask(wanting).report().disks().get(0).copies()).hasSize(2);
@@ -212,7 +212,7 @@ class BalanceAgentTest {
   @Test
   void aLimitHoldsOnlyWhileOrdersRepeatIt() {
     NeighbourLimit limit = new NeighbourLimit("noisy", 100, "db");
-    ask(new PlannerOrders(Set.of(), List.of(), List.of(limit), false, true, null, null, null));
+    ask(new PlannerOrders(Set.of(), List.of(), List.of(limit), false, null, null, null));
     assertThat(qos.loweredFor("noisy")).contains(limit);
 
     ask(PlannerOrders.NONE);
@@ -259,8 +259,7 @@ class BalanceAgentTest {
   }
 
   private PlannerOrders.Answer order(ReplicaMove shift) {
-    return ask(
-        new PlannerOrders(Set.of(), List.of(shift), List.of(), false, true, null, null, null));
+    return ask(new PlannerOrders(Set.of(), List.of(shift), List.of(), false, null, null, null));
   }
 
   private PlannerOrders.Answer ask(PlannerOrders orders) {

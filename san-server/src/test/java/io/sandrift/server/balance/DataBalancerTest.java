@@ -13,7 +13,6 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repartition.PlannerMoves;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
@@ -52,7 +51,7 @@ class DataBalancerTest {
   void noMoveBeginsWhileMostServersLag() {
     try (MemoryPeers peers = new MemoryPeers(any -> true);
         Membership membership = new Membership(ENSEMBLE.client());
-        BalanceTable table = new BalanceTable(ENSEMBLE.client(), BalanceMode.FULL)) {
+        BalanceTable table = new BalanceTable(ENSEMBLE.client())) {
       membership.register(
           new Member(
               A,

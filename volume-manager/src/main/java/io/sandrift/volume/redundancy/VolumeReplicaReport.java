@@ -6,7 +6,6 @@ import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +48,6 @@ public record VolumeReplicaReport(
    */
   public record AbsentDisks(List<String> names, Set<Integer> partitions) {
     public static final AbsentDisks NONE = new AbsentDisks(List.of(), Set.of());
-  }
-
-  /** Servers of version 0.2 don't report on free space. */
-  public VolumeReplicaReport {
-    withoutRoom = Objects.requireNonNullElse(withoutRoom, Set.of());
-    lost = Objects.requireNonNullElse(lost, Set.of());
-    absent = Objects.requireNonNullElse(absent, AbsentDisks.NONE);
   }
 
   public VolumeReplicaReport(
@@ -151,11 +143,5 @@ public record VolumeReplicaReport(
    * @param aside of a primary: the servers whose slow copies it leaves out until they are replaced
    */
   public record Replica(
-      boolean leading, long lastInSync, boolean unsure, long bytesToCopy, Set<String> aside) {
-
-    /** Earlier versions don't report slow replicas. */
-    public Replica {
-      aside = Objects.requireNonNullElse(aside, Set.of());
-    }
-  }
+      boolean leading, long lastInSync, boolean unsure, long bytesToCopy, Set<String> aside) {}
 }

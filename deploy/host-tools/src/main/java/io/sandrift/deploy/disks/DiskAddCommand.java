@@ -60,7 +60,7 @@ final class DiskAddCommand implements Runnable {
       names = "--disk-class",
       paramLabel = "CLASS",
       description =
-          "nvme, ssd, hdd, or a name of your own (default: as Linux says; ssd for virtual disks). Formerly --class.")
+          "nvme, ssd, hdd, or a name of your own (default: as Linux says; ssd for virtual disks).")
   private @Nullable String diskClass;
 
   @Mixin private FormatOptions format = new FormatOptions();

@@ -47,7 +47,7 @@ final class DiskReplaceCommand implements Runnable {
   @Option(
       names = "--disk-class",
       paramLabel = "CLASS",
-      description = "The new disk's class (default: the old one's). Formerly --class.")
+      description = "The new disk's class (default: the old one's).")
   private @Nullable String diskClass;
 
   @Option(

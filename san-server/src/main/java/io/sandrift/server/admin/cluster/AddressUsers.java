@@ -39,7 +39,7 @@ public record AddressUsers(
             .formatted(pair.name(), pair.localName());
     if (pair.knownAs().isEmpty()) {
       return Optional.of(
-          "paired site '%s' hasn't confirmed that it learns this site's addresses, which release 0.7 doesn't, so its mirrors stop when the servers from the day of pairing are gone; upgrade it first, or after the removal %s, with the same --address options as before"
+          "paired site '%s' hasn't confirmed that it learns this site's addresses, so its mirrors stop when the servers from the day of pairing are gone; wait until 'sandrift mirror status' shows that the link works, or after the removal %s, with the same --address options as before"
               .formatted(pair.name(), renewal));
     }
     String known =

@@ -10,7 +10,6 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.mirroring.link.Endpoint;
 import io.sandrift.server.mirroring.link.Pair;
-import io.sandrift.server.mirroring.link.Pairs;
 import io.sandrift.volume.api.mirrors.PairTokenView;
 import io.sandrift.volume.api.mirrors.PairView;
 import java.io.IOException;
@@ -72,7 +71,7 @@ public final class PairsResource implements AdminResource {
             "name", "token", "as", "replace", "addresses", "quotaBytes", "bytesPerSecond");
     // An invalid limit must not use the token up.
     limits(body, Pair.Limits.NONE);
-    Pairs.Joined joined =
+    Pair joined =
         mirroring
             .pairs()
             .join(
@@ -81,9 +80,7 @@ public final class PairsResource implements AdminResource {
                 body.text("as"),
                 own.at(body.texts("addresses")),
                 body.bool("replace", false));
-    PairView answer = limited(joined.pair(), body);
-    exchange.answer(
-        201, joined.warning().isEmpty() ? answer : answer.withWarning(joined.warning()));
+    exchange.answer(201, limited(joined, body));
   }
 
   private void limit(Exchange exchange) {

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.AuditLog;
@@ -47,10 +46,7 @@ public final class AuditResource implements AdminResource {
   private static final int DEFAULT_ENTRIES = 100;
   private static final int MAX_ENTRIES = 1000;
 
-  /**
-   * A question with this field is answered with a {@link Found}. Servers of 0.7 ask and answer with
-   * a plain list of entries, and would show a copied entry twice.
-   */
+  /** Release 0.8 answers with a {@link Found} only if a request has this field. */
   private static final String WITH_COPIES = "withCopies";
 
   /**
@@ -111,7 +107,8 @@ public final class AuditResource implements AdminResource {
             exchange.number("limit", 1, MAX_ENTRIES, DEFAULT_ENTRIES));
     GatheredReplies gathered =
         GatheredReplies.ask(status, peers, TOPIC, query.encode().put(WITH_COPIES, true));
-    List<Found> found = gathered.views().stream().map(AuditResource::found).toList();
+    List<Found> found =
+        gathered.views().stream().map(reply -> GatheredReplies.read(reply, Found.class)).toList();
     List<AuditEntryView> entries =
         query.choose(found.stream().flatMap(each -> each.entries().stream())).stream()
             .map(
@@ -130,12 +127,6 @@ public final class AuditResource implements AdminResource {
                 needsEveryLog(query) ? replacedLogs.since(since) : List.of(),
                 found.stream().flatMap(each -> Stream.ofNullable(each.completeLogs())).toList());
     exchange.answer(new AuditView(entries, coverage.missing(), coverage.copies()));
-  }
-
-  private static Found found(JsonNode reply) {
-    return reply.isArray()
-        ? new Found(reply.valueStream().toList(), List.of(), null)
-        : GatheredReplies.read(reply, Found.class);
   }
 
   private Map<MissingServer, Instant> absent(
@@ -166,9 +157,6 @@ public final class AuditResource implements AdminResource {
   private JsonNode own(JsonNode question) throws IOException {
     AuditQuery query = AuditQuery.decode(question);
     List<JsonNode> own = log.newest(query);
-    if (!question.has(WITH_COPIES)) {
-      return JsonNodeFactory.instance.arrayNode().addAll(own);
-    }
     // A copy is listed before it is searched, so that the entries are as complete as it says.
     List<AuditView.Copy> kept = copies.list();
     Map<String, Instant> completeLogs = copies.completeLogs();

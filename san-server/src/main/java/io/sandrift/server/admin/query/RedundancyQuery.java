@@ -352,7 +352,6 @@ public final class RedundancyQuery {
     private RedundancyCache.@Nullable Evaluation round;
 
     private Poll(ObjectNode request) {
-      request.put("abridge", true); // release 0.5 abridges only if asked
       ServerId self = status.self().id();
       List<ServerId> asked = new ArrayList<>();
       for (Member member : status.members()) {

@@ -55,12 +55,10 @@ final class LagReports {
     return message;
   }
 
-  /** Notes another server's report. The messages of older versions are shorter, or have zeros. */
+  /** Notes another server's report. */
   synchronized void read(ServerId server, byte[] message) {
-    if (message.length > STRETCH) {
-      stretch.report(server, message[STRETCH]);
-    }
-    if (message.length > KEEPS_PAUSING && message[KEEPS_PAUSING] != 0) {
+    stretch.report(server, message[STRETCH]);
+    if (message[KEEPS_PAUSING] != 0) {
       pauses.anotherIsUnstable(nanoTime.getAsLong());
     }
   }

@@ -21,7 +21,7 @@ record LunStateMessage(Kind kind, VolumeId volume, long revision, byte[] content
   /** The topic of {@link Kind#FENCE}. */
   static final Topic<byte[], byte[]> FENCE_TOPIC = Topic.binary("unit.fence");
 
-  /** The topic of {@link Kind#IS_SETTLED}, which servers of 0.6 don't answer. */
+  /** The topic of {@link Kind#IS_SETTLED}. */
   static final Topic<byte[], byte[]> SETTLED_TOPIC = Topic.binary("unit.settled");
 
   private static final int HEADER_BYTES = 25;
@@ -57,9 +57,7 @@ record LunStateMessage(Kind kind, VolumeId volume, long revision, byte[] content
     /** The volume isn't served here. */
     NOT_SERVED(0),
     /** Done. */
-    DONE(1),
-    /** The same as {@link #DONE}. Only servers of 0.6 send it. */
-    DONE_BY_WITNESS(2);
+    DONE(1);
 
     private final int wireValue;
 

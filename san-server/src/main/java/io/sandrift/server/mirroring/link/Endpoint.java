@@ -18,7 +18,7 @@ import javax.net.ssl.SSLContext;
  * @param addresses URLs without a path
  * @param authority the certificate to trust, as DER in base64; empty for Java's authorities
  * @param namedAuthority the same for the certificate from {@code cluster certificate}; empty if
- *     there is none. Release 0.7 neither sends nor reads it
+ *     there is none
  */
 public record Endpoint(List<String> addresses, String authority, String namedAuthority) {
 

@@ -47,7 +47,7 @@ public final class Messages {
 
   /**
    * @param mirror the id of the only mirror that is wanted, which is then read anew; null for all
-   * @param addresses null unless this is the regular poll, and from release 0.7
+   * @param addresses null unless this is the regular poll
    */
   public record StateRequest(@Nullable String mirror, @Nullable Addresses addresses) {
     public StateRequest(@Nullable String mirror) {
@@ -78,7 +78,7 @@ public final class Messages {
   /**
    * A site's mirrors with the caller.
    *
-   * @param addresses null unless the request had some, and from release 0.7
+   * @param addresses null unless the request had some
    */
   public record State(List<MirrorReport> mirrors, @Nullable Addresses addresses) {
     public State(List<MirrorReport> mirrors) {

@@ -13,14 +13,13 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The point that a standby is to copy next. It is the base itself if nothing has changed.
  *
  * @param base the newest point that both sites have; empty if there is none
  * @param isCurrent whether the point has every write from before the request
- * @param isAhead see {@link PointRules#isAhead}; a site of 0.7 never says so
+ * @param isAhead see {@link PointRules#isAhead}
  */
 public record Offer(
     String point, String base, boolean isCurrent, boolean isAhead, List<Part> parts) {
@@ -38,7 +37,6 @@ public record Offer(
    * @param properties as {@link VolumeProperties} writes them, with the snapshot's size
    * @param hasBase whether its snapshot in the base is intact
    * @param isGuarded whether it keeps anybody out
-   * @param access null from a site of 0.7, which doesn't send the two after it either
    */
   public record Part(
       VolumeId key,
@@ -46,12 +44,13 @@ public record Offer(
       ObjectNode properties,
       boolean hasBase,
       boolean isGuarded,
-      SourceTraits.@Nullable Access access,
+      SourceTraits.Access access,
       boolean isMultipath,
       boolean isProtected) {
 
     public Part {
       Objects.requireNonNull(key, "key");
+      Objects.requireNonNull(access, "the other site runs a release before 0.8; upgrade it");
       ObjectNode all = properties;
       ObjectNode shared = all.objectNode();
       SHARED.stream().filter(all::has).forEach(field -> shared.set(field, all.get(field)));
@@ -60,9 +59,7 @@ public record Offer(
     }
 
     public SourceTraits traits() {
-      SourceTraits.Access guessed =
-          isGuarded ? SourceTraits.Access.ATTACHED : SourceTraits.Access.OPEN;
-      return new SourceTraits(name, access == null ? guessed : access, isMultipath, isProtected);
+      return new SourceTraits(name, access, isMultipath, isProtected);
     }
 
     public VolumeSpec spec() {

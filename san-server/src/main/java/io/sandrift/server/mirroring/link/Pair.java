@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This site's record of another cluster.
@@ -22,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusal why one of its mirrors can't have a standby here; empty if all can
  * @param announced those of its addresses that it has named as its servers' own; the others were
  *     given with {@code --address}
- * @param knownAs the addresses at which it calls this site; empty if it hasn't said, as release 0.7
- *     doesn't
+ * @param knownAs the addresses at which it calls this site; empty if it hasn't said yet
  */
 public record Pair(
     String name,
@@ -102,13 +100,9 @@ public record Pair(
    * Follows the addresses in the other site's answer. The answer proves that an address works, so
    * those that the site no longer names are dropped.
    *
-   * @param told null if that site has told none
    * @param answering the address in use, which stays: it may be forwarded to another server
    */
-  Pair afterAnswer(Messages.@Nullable Addresses told, String answering) {
-    if (told == null) {
-      return with(endpoint.addresses(), announced, List.of());
-    }
+  Pair afterAnswer(Messages.Addresses told, String answering) {
     List<String> current = usable(told);
     return following(
         told,

@@ -40,13 +40,6 @@ public final class Pairs implements AutoCloseable {
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
 
   /**
-   * A pair that was just made.
-   *
-   * @param warning what couldn't be tested; empty if the link works in both directions
-   */
-  public record Joined(Pair pair, String warning) {}
-
-  /**
    * An unused token, stored under its secret's hash.
    *
    * @param replaces the pair that its holder may take over, with all its mirrors; empty for none
@@ -198,7 +191,7 @@ public final class Pairs implements AutoCloseable {
    *
    * @param mayReplace whether that site may take over a pair of this name, with all its mirrors
    */
-  public Joined join(
+  public Pair join(
       String name, String typedToken, String localName, Endpoint own, boolean mayReplace) {
     Messages.Pairing request =
         new Messages.Pairing(
@@ -208,6 +201,10 @@ public final class Pairs implements AutoCloseable {
             Pair.newSecret(),
             Pair.newSecret());
     PairingToken token = PairingToken.parse(typedToken);
+    if (!token.testsWayBack()) {
+      throw MirrorException.refused(
+          "site '%s' runs a release before 0.8; upgrade it, and make a new token there", name);
+    }
     if (invitations.read(Pair.hash(token.secret())).isPresent()) {
       throw MirrorException.invalid(
           "this cluster has made the token itself; run 'sandrift mirror pair' at the other site");
@@ -221,13 +218,8 @@ public final class Pairs implements AutoCloseable {
     PairingCheck.OUTWARD.require(localName, name, token.endpoint());
     new LinkClient(name, token.endpoint(), token.secret(), receivedBytes::add)
         .call(LinkCall.PAIR, request);
-    return new Joined(
-        store(
-            name, localName, token.endpoint(), request.receiversSecret(), request.sendersSecret()),
-        token.testsWayBack()
-            ? ""
-            : "the link from %1$s to %2$s is untested, since %1$s runs release 0.7; at %1$s, check 'sandrift mirror status'. If %2$s is behind NAT, upgrade %1$s"
-                .formatted(name, localName));
+    return store(
+        name, localName, token.endpoint(), request.receiversSecret(), request.sendersSecret());
   }
 
   /** Spends a token on the site that brings it, if this site can reach that one. */
@@ -321,7 +313,7 @@ public final class Pairs implements AutoCloseable {
   }
 
   /** See {@link Pair#afterAnswer}. */
-  public void noteAnswer(Pair pair, Messages.@Nullable Addresses told) {
+  public void noteAnswer(Pair pair, Messages.Addresses told) {
     String answering = link(pair.name()).preferredAddress();
     follow(pair, its -> its.afterAnswer(told, answering));
   }

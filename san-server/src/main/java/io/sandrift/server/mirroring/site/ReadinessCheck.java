@@ -96,7 +96,7 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
         : "";
   }
 
-  /** The source reports this too, unless it is of 0.7 or can't be reached. */
+  /** The source reports this too, unless it can't be reached. */
   private static Optional<MirrorView.Problem> emptyStandby(Mirror mirror) {
     MirrorReport peer = mirror.peer();
     return mirror.newestPoint().isPresent()

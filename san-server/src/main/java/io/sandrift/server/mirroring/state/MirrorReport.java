@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasCopy whether a standby knows its lag: its newest point is of the other site's data, and
  *     isn't damaged
  * @param syncRequests how often an administrator has asked for a round at that site
- * @param readiness that of a site of 0.7 is {@link Readiness#UNKNOWN}
+ * @param readiness {@link Readiness#UNKNOWN} in a report that release 0.7 has stored
  */
 public record MirrorReport(
     String id,

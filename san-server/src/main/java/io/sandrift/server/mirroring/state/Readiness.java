@@ -33,7 +33,6 @@ public record Readiness(String outline, List<MirrorView.Problem> problems) {
             .toList();
   }
 
-  /** A site of 0.7 sends none. */
   @JsonIgnore
   public boolean isKnown() {
     return !outline.isEmpty();

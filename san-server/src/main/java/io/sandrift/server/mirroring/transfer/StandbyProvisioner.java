@@ -135,18 +135,10 @@ final class StandbyProvisioner {
                           records.editing(mirror, draft -> draft.addInactive(member, mirror)));
                       return operations;
                     });
-    VolumeCatalog.Creation result =
-        isAccessKnown(part)
-            ? site.access().createInheriting(!part.isGuarded(), creation)
-            : creation.apply(CompanionZnodes.NONE);
+    VolumeCatalog.Creation result = site.access().createInheriting(!part.isGuarded(), creation);
     if (!result.created()) {
       throw nameTaken(mirror, part);
     }
-  }
-
-  /** A site of 0.7 also calls a volume unguarded if only its cluster's CHAP user guards it. */
-  private static boolean isAccessKnown(Offer.Part part) {
-    return part.isGuarded() || part.access() != null;
   }
 
   /**
@@ -161,12 +153,7 @@ final class StandbyProvisioner {
       if (volume == null) {
         continue;
       }
-      if (isAccessKnown(part)) {
-        site.access().inherit(volume.id(), !part.isGuarded(), isStandby);
-      }
-      if (part.access() == null) {
-        continue;
-      }
+      site.access().inherit(volume.id(), !part.isGuarded(), isStandby);
       if (volume.live().multipath() != part.isMultipath()) {
         transitions.setOwnProperties(
             volume, Json.MAPPER.createObjectNode().put("multipath", part.isMultipath()));

@@ -107,10 +107,7 @@ public final class LoadFindings {
       case PEERS ->
           "the link of server %s to the other servers is slow or loses packets; check its cable and switch port (ping, ethtool)"
               .formatted(server);
-      // Only servers of older versions report this.
-      case DISK ->
-          "the disk of server %s is much slower than those of the others; check it (iostat -x, smartctl), or move its partitions with 'sandrift repartition'"
-              .formatted(server);
+      case DISK -> "the disks of server %s are slow".formatted(server); // the planner finds those
       case PROCESSOR ->
           "server %s waits for its processors much longer than the others; look for other programs there (top)"
               .formatted(server);

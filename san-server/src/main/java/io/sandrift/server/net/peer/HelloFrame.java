@@ -37,8 +37,7 @@ record HelloFrame(PeerVersions versions, ServerId server, String nonce, String l
         GreetingJson.object()
             .put("version", versions.oldest())
             .put("server", server.value())
-            .put("nonce", nonce)
-            .put("proof", ""); // without it, the first release can't say why it refuses
+            .put("nonce", nonce);
     if (!lane.isEmpty()) {
       node.put("lane", lane);
     }

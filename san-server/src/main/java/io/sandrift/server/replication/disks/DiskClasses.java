@@ -45,14 +45,13 @@ public final class DiskClasses implements AutoCloseable {
   private static final Duration REFRESH = Duration.ofSeconds(10);
 
   /**
-   * @param largestDiskBytes 0 from a server of 0.5
-   * @param disks those that take copies; null from a server of 0.7
+   * @param disks those that take copies
    * @param marginPercent its {@link RebuildMargin}, if it has one
    */
   private record Free(
       Map<String, Long> byClass,
       long largestDiskBytes,
-      @Nullable List<DiskUse> disks,
+      List<DiskUse> disks,
       @Nullable Integer marginPercent) {}
 
   /** The trash counts as free. */

@@ -8,16 +8,16 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/**
- * The request and response with which a primary asks another server to accept new replicas. Servers
- * of 0.5 ignore the admission terms at the end of a request, and their response omits the free
- * space for rebuilds.
- */
+/** The request and response with which a primary asks another server to accept new replicas. */
 final class AdmissionMessages {
 
   static final Topic<byte[], byte[]> TOPIC = Topic.binary("replicas.admit");
 
-  private static final int TRANSFER_BYTES = 2 * Long.BYTES + 3;
+  // A request has two counted lists of sizes, one byte, and then the terms of all transfers.
+  private static final int FIXED_BYTES = 2 * Integer.BYTES + 1;
+  private static final int SIZE_BYTES = Long.BYTES + 2;
+  private static final int TERMS_BYTES = 1 + Long.BYTES;
+
   private static final List<SpaceAdmission> TERMS =
       List.of(SpaceAdmission.BALANCE, SpaceAdmission.REBUILD, SpaceAdmission.NEED);
 
@@ -27,16 +27,12 @@ final class AdmissionMessages {
    * All current and desired transfers from one primary to one server. Replaces the primary's
    * previous request.
    */
-  record Request(List<Transfer> inFlight, List<Transfer> wished, boolean hasTerms) {
-
-    Request(List<Transfer> inFlight, List<Transfer> wished) {
-      this(inFlight, wished, true);
-    }
+  record Request(List<Transfer> inFlight, List<Transfer> wished) {
 
     byte[] encode() {
       ByteBuffer out =
           ByteBuffer.allocate(
-              2 * Integer.BYTES + 1 + (inFlight.size() + wished.size()) * TRANSFER_BYTES);
+              FIXED_BYTES + (inFlight.size() + wished.size()) * (SIZE_BYTES + TERMS_BYTES));
       for (List<Transfer> transfers : List.of(inFlight, wished)) {
         out.putInt(transfers.size());
         transfers.forEach(
@@ -45,7 +41,7 @@ final class AdmissionMessages {
                     .put((byte) (each.isUrgent() ? 1 : 0))
                     .put((byte) (each.isSmall() ? 1 : 0)));
       }
-      out.put((byte) 1); // so that even an empty request shows that it has terms
+      out.put((byte) 1); // release 0.8 reads the terms only after this byte
       for (List<Transfer> transfers : List.of(inFlight, wished)) {
         transfers.forEach(
             each -> out.put((byte) TERMS.indexOf(each.terms())).putLong(each.fullBytes()));
@@ -54,28 +50,22 @@ final class AdmissionMessages {
     }
 
     static Request decode(byte[] bytes) {
-      ByteBuffer in = ByteBuffer.wrap(bytes);
-      Request request =
-          new Request(transfers(in), transfers(in), in.hasRemaining() && in.get() == 1);
-      for (List<Transfer> transfers : List.of(request.inFlight, request.wished)) {
-        if (request.hasTerms) {
-          transfers.replaceAll(
-              each ->
-                  new Transfer(
-                      each.bytes(),
-                      each.isUrgent(),
-                      each.isSmall(),
-                      TERMS.get(in.get()),
-                      in.getLong()));
-        }
-      }
-      return request;
+      ByteBuffer sizes = ByteBuffer.wrap(bytes);
+      int count = (bytes.length - FIXED_BYTES) / (SIZE_BYTES + TERMS_BYTES);
+      ByteBuffer terms = ByteBuffer.wrap(bytes).position(FIXED_BYTES + count * SIZE_BYTES);
+      return new Request(transfers(sizes, terms), transfers(sizes, terms));
     }
 
-    private static List<Transfer> transfers(ByteBuffer in) {
+    private static List<Transfer> transfers(ByteBuffer sizes, ByteBuffer terms) {
       List<Transfer> transfers = new ArrayList<>();
-      for (int left = in.getInt(); left > 0; left--) {
-        transfers.add(new Transfer(in.getLong(), in.get() != 0, in.get() != 0));
+      for (int left = sizes.getInt(); left > 0; left--) {
+        transfers.add(
+            new Transfer(
+                sizes.getLong(),
+                sizes.get() != 0,
+                sizes.get() != 0,
+                TERMS.get(terms.get()),
+                terms.getLong()));
       }
       return transfers;
     }
@@ -96,18 +86,19 @@ final class AdmissionMessages {
 
     byte[] encode(Request request) {
       byte[] bits = Arrays.copyOf(admitted.toByteArray(), bitBytes(request));
-      ByteBuffer out = ByteBuffer.allocate((request.hasTerms ? 2 : 1) * Long.BYTES + bits.length);
-      out.putLong(roomBytes).put(bits);
-      return (request.hasTerms ? out.putLong(rebuildBytes) : out).array();
+      return ByteBuffer.allocate(2 * Long.BYTES + bits.length)
+          .putLong(roomBytes)
+          .put(bits)
+          .putLong(rebuildBytes)
+          .array();
     }
 
     static Answer decode(byte[] bytes, Request request) {
       ByteBuffer in = ByteBuffer.wrap(bytes);
       long freeBytes = in.getLong();
-      byte[] bits = new byte[Math.min(in.remaining(), bitBytes(request))];
+      byte[] bits = new byte[bitBytes(request)];
       in.get(bits);
-      return new Answer(
-          freeBytes, in.hasRemaining() ? in.getLong() : freeBytes, BitSet.valueOf(bits));
+      return new Answer(freeBytes, in.getLong(), BitSet.valueOf(bits));
     }
 
     private static int bitBytes(Request request) {

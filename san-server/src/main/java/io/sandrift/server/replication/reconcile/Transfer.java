@@ -29,11 +29,6 @@ record Transfer(
   private static final long SMALL_BYTES = 4 << 20;
   private static final long SMALL_MOVE_BYTES = 32 << 20;
 
-  /** A transfer of a server of 0.5, which is judged by the free space that a plan may take. */
-  Transfer(long bytes, boolean isUrgent, boolean isSmall) {
-    this(bytes, isUrgent, isSmall, SpaceAdmission.NEED, 0);
-  }
-
   /**
    * @param rate of the volume's plan, in bytes a second, which may make few bytes take long; 0 for
    *     none

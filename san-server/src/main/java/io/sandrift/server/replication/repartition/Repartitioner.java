@@ -1,10 +1,7 @@
 package io.sandrift.server.replication.repartition;
 
-import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
-import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -29,7 +26,6 @@ import io.sandrift.volume.repartition.PlanRecords;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.PlanState;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,13 +36,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Offers the operations on plans for moving partitions between servers: make, run, watch, pause,
@@ -55,8 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Repartitioner implements PlannerMoves, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Repartitioner.class);
-
+  /** The author of the plans that a setting of releases up to 0.8 has started. */
   private static final String AUTO_REBALANCE = "auto-rebalance";
 
   /** How a request to run or change a plan ended. */
@@ -104,8 +96,6 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   private final RepartitionAgent agent;
   private final PlanInputs inputs;
   private final ServerId self;
-  private final Supplier<List<Member>> members;
-  private final Worker automatic = new Worker("auto-rebalance");
 
   /** This server, and the data that it holds. */
   public record Local(ServerId self, HostedLineages volumes, StoreCapacity room) {}
@@ -136,7 +126,6 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
       InstantSource clock) {
     this.catalogCache = catalogCache;
     this.self = local.self();
-    this.members = servers.members();
     this.catalog = catalog;
     this.maps = maps;
     this.records = records;
@@ -174,34 +163,8 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     agent.start();
   }
 
-  /**
-   * Enables automatic plans; see {@link AutoRebalance}. Of the servers that enable them, the one
-   * with the first id acts. If two briefly both act, only one plan starts.
-   *
-   * @param interval between two checks
-   * @param isAllowed whether data may move without a command now
-   */
-  public void startAutoRebalance(Duration interval, BooleanSupplier isAllowed) {
-    AutoRebalance auto = new AutoRebalance();
-    automatic.every(
-        interval,
-        () -> {
-          try {
-            if (isAllowed.getAsBoolean()
-                && Membership.isFirst(self, members.get().stream().map(Member::id).toList())) {
-              auto.check(clusterFacts(), history(), expectedRate(), clock.instant())
-                  .ifPresent(plan -> run(plan, 0, AUTO_REBALANCE));
-            }
-          } catch (RuntimeException e) {
-            FaultHandler.reportIfBug("Checking whether partitions should move", e);
-            LOG.warn("checking whether partitions should move failed: {}", e.getMessage());
-          }
-        });
-  }
-
   @Override
   public void close() {
-    automatic.finish();
     agent.close();
     inputs.close();
     records.close();

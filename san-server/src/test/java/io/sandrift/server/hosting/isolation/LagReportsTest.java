@@ -20,7 +20,6 @@ class LagReportsTest {
   @Test
   void anotherServersStretchIsNoted() {
     reports.read(B, new byte[] {0, 4, 0});
-    reports.read(B, new byte[] {0});
 
     assertThat(stretch.reportedBy(B)).isEqualTo(4);
   }

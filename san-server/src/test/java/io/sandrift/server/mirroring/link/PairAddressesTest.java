@@ -79,14 +79,9 @@ class PairAddressesTest {
   }
 
   @Test
-  void aSiteThatGoesBackToAnOlderReleaseKeepsItsAddressesButConfirmsNothing() {
+  void anAnswerTellsWhereTheOtherSiteCallsThisOne() {
     Pair pair = pairAt(A).afterAnswer(new Messages.Addresses(List.of(A, B), List.of(C)), NAT);
     assertThat(pair.knownAs()).containsExactly(C);
-
-    Pair later = pair.afterAnswer(null, NAT);
-
-    assertThat(later.endpoint()).isEqualTo(pair.endpoint());
-    assertThat(later.knownAs()).isEmpty();
   }
 
   private static Messages.Addresses told(String... own) {

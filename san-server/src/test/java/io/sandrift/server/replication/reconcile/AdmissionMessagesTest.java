@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
 import io.sandrift.volume.space.SpaceAdmission;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,14 +26,17 @@ class AdmissionMessagesTest {
   }
 
   @Test
-  void aPrimaryOfTheLastReleaseGetsTheAnswerThatItKnows() {
-    byte[] request = ByteBuffer.allocate(18).putInt(0).putInt(1).putLong(5).put((byte) 1).array();
-    assertThat(ANSWER.encode(Request.decode(request))).containsExactly(0, 0, 0, 0, 0, 0, 0, 9, 1);
-  }
-
-  @Test
-  void aDestinationOfTheLastReleaseNamesOneRoomForAll() {
-    assertThat(Answer.decode(ByteBuffer.allocate(8).putLong(9).array(), REQUEST))
-        .isEqualTo(new Answer(9, 9, new BitSet()));
+  void theBytesAreThoseOfRelease08() {
+    assertThat(HexFormat.of().formatHex(REQUEST.encode()))
+        .isEqualTo(
+            "00000001"
+                + "00000000000000070100"
+                + "00000001"
+                + "00000000000000050001"
+                + "01"
+                + "020000000000000008"
+                + "000000000000000006");
+    assertThat(HexFormat.of().formatHex(ANSWER.encode(REQUEST)))
+        .isEqualTo("0000000000000009" + "01" + "0000000000000004");
   }
 }

@@ -450,18 +450,6 @@ class RepartitionerTest {
     assertThat(b.repartitioner.load(volume)).isEmpty();
   }
 
-  @Test
-  void partitionsMoveByThemselvesToAServerThatHasNone() {
-    b.repartitioner.startAutoRebalance(Duration.ofMillis(20), () -> true);
-    await()
-        .during(Duration.ofMillis(300))
-        .atMost(SOON)
-        .until(() -> a.repartitioner.history().isEmpty());
-    a.repartitioner.startAutoRebalance(Duration.ofMillis(20), () -> true);
-    await().atMost(SOON).until(() -> cluster.holders().contains("b"));
-    assertThat(a.repartitioner.history().get(0).by()).isEqualTo("auto-rebalance");
-  }
-
   // ---- Plans.
 
   private Plan plan(PlanRequest request) {

@@ -18,8 +18,7 @@ public final class TimeOfDayOptions {
   @Option(
       names = "--time-zone",
       paramLabel = "ZONE",
-      description =
-          "Time zone, such as Europe/Berlin, with its summer time (default: UTC). Formerly --zone.")
+      description = "Time zone, such as Europe/Berlin, with its summer time (default: UTC).")
   private @Nullable String zone;
 
   /** Sets the fields whose options were given. */

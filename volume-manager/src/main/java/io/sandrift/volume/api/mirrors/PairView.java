@@ -2,7 +2,6 @@ package io.sandrift.volume.api.mirrors;
 
 import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Another cluster with which this one is paired.
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param standbyBytes their total size
  * @param bytesPerSecond the limit for what this site fetches from it; 0 for none
  * @param problem why the link doesn't work; empty if it does
- * @param warning what couldn't be tested while pairing; only in the answer to that request
  */
 @AnswerOf({"POST /v1/pairs", "PUT /v1/pairs/{pair}/limits"})
 public record PairView(
@@ -24,11 +22,4 @@ public record PairView(
     long quotaBytes,
     long standbyBytes,
     long bytesPerSecond,
-    String problem,
-    @Nullable String warning) {
-
-  public PairView withWarning(String text) {
-    return new PairView(
-        name, localName, addresses, quotaBytes, standbyBytes, bytesPerSecond, problem, text);
-  }
-}
+    String problem) {}

@@ -67,7 +67,7 @@ final class BackupScheduleCommand implements Runnable {
   @Option(
       names = "--service-class",
       paramLabel = "CLASS",
-      description = "All volumes of this service class, also future ones. Formerly --class.")
+      description = "All volumes of this service class, also future ones.")
   private @Nullable String serviceClass;
 
   @Option(

@@ -33,7 +33,7 @@ final class DiskSetCommand implements Runnable {
       names = "--disk-class",
       required = true,
       paramLabel = "CLASS",
-      description = "nvme, ssd, hdd, or a name of your own. Formerly --class.")
+      description = "nvme, ssd, hdd, or a name of your own.")
   private String diskClass = "";
 
   @Mixin private AdminMixin admin = new AdminMixin();

@@ -73,8 +73,5 @@ final class MirrorPairCommand implements Runnable {
         made.problem().isEmpty() ? "" : "Warning: " + made.problem(),
         "To mirror volumes, run at %s: sandrift mirror create NAME VOLUME... --to %s"
             .formatted(made.name(), made.localName()));
-    if (made.warning() != null) {
-      shared.note("Warning: " + made.warning());
-    }
   }
 }

@@ -55,8 +55,7 @@ final class VolumeLimitCommand implements Runnable {
   @Option(
       names = "--service-class",
       paramLabel = "CLASS",
-      description =
-          "For each volume of this service class, where it has no value of its own. Formerly --class.")
+      description = "For each volume of this service class, where it has no value of its own.")
   private @Nullable String serviceClass;
 
   @Option(names = "--clear", description = "Remove all values but those given now.")

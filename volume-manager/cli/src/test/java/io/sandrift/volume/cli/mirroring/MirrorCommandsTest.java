@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MirrorCommandsTest {
 
   private static final PairView EAST =
-      new PairView("east", "west", List.of("https://192.0.2.1:8480"), 0, 0, 0, "", null);
+      new PairView("east", "west", List.of("https://192.0.2.1:8480"), 0, 0, 0, "");
   private static final String SHOP = "GET /v1/mirrors/shop";
   private static final String PROMOTE = "POST /v1/mirrors/shop/promote";
 
