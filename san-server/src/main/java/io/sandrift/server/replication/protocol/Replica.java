@@ -2,6 +2,10 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.StretchLevels;
+import io.sandrift.server.replication.protocol.RoleState.Following;
+import io.sandrift.server.replication.protocol.RoleState.Idle;
+import io.sandrift.server.replication.protocol.RoleState.Leading;
+import io.sandrift.server.replication.protocol.RoleState.TakingOver;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replica {
 
-  /** This server's role in the set. */
+  /** The name of this server's role in the set; {@link RoleState} adds the role's data. */
   public enum Role {
-    /** The replica has just started, or waits for a primary. */
+    /** The replica neither follows nor leads; see {@link Idle}. */
     OUT,
     /**
      * The replica carries out its primary's requests, as a member of the set or while joining it.
@@ -85,11 +89,9 @@ public final class Replica {
    */
   private boolean knowsIds;
 
-  private @Nullable Takeover takeover;
-  private volatile @Nullable PrimaryRole primaryRole;
-  private Role role = Role.OUT;
-  private boolean isClosed;
-  private boolean isOutOfService;
+  /** Reading threads access it. */
+  private volatile RoleState state = Idle.WAITING;
+
   private long offerAt;
 
   /** The flushes that wait for this replica as a secondary, the oldest first. */
@@ -138,7 +140,6 @@ public final class Replica {
       Map<ServerId, List<Range>> others = new HashMap<>();
       entry.inSync().forEach(server -> others.put(server, List.of()));
       others.remove(self());
-      role = Role.TAKING_OVER;
       lead(others, false, new MissedWrites(this, List.of()));
     }
   }
@@ -147,17 +148,22 @@ public final class Replica {
   public void tick() {
     long now = now();
     linkWait.expireIfDue(entry.primary());
-    String brokenInvariant =
-        isOutOfService || rules() != SafetyRule.Book.ALL ? null : brokenInvariant();
+    String brokenInvariant = rules() == SafetyRule.Book.ALL ? brokenInvariant() : null;
     if (brokenInvariant != null) {
       goOutOfService(brokenInvariant);
-    } else if (isOutOfService) {
+    } else if (state == Idle.OUT_OF_SERVICE) {
       offerLead(now);
-    } else if (primaryRole != null) {
-      primaryRole.tick(now);
-    } else if (takeover != null) {
-      takeover.tick(now);
-    } else if (blankCopy != null && entry.isBlank()) {
+    } else if (state instanceof Leading leading) {
+      leading.primary().tick(now);
+    } else if (state instanceof TakingOver taking) {
+      taking.takeover().tick(now);
+    } else if (!isClosed()) {
+      takeOverIfDue(now);
+    }
+  }
+
+  private void takeOverIfDue(long now) {
+    if (blankCopy != null && entry.isBlank()) {
       leadFirst(blankCopy, now);
     } else if (isAwaitingLink() && renewals().delays().isResponsive(entry.primary())) {
       promise(); // Taking over would drop a primary that is only slow to begin.
@@ -187,20 +193,20 @@ public final class Replica {
    * makes this false must {@link #wake} the replica.
    */
   boolean waitsForNothingUntil(long time) {
-    if (isOutOfService || takeover != null || entry.isBlank() || copy.isWriting()) {
+    if (entry.isBlank() || copy.isWriting()) {
       return false;
     }
-    return primaryRole != null
-        ? primaryRole.waitsForNothingUntil(time)
-        : !linkWait.isLinkExpected() && secondary.following() != null;
+    return state instanceof Leading leading
+        ? leading.primary().waitsForNothingUntil(time)
+        : state instanceof Following && !linkWait.isLinkExpected();
   }
 
   /** A primary's leases, or a secondary's promise. */
   List<TickSchedule.Grant> grants() {
-    if (primaryRole != null) {
-      return primaryRole.membership().leases();
+    if (state instanceof Leading leading) {
+      return leading.primary().membership().leases();
     }
-    FollowedPrimary following = secondary.following();
+    FollowedPrimary following = following();
     if (following == null) {
       return List.of();
     }
@@ -224,7 +230,7 @@ public final class Replica {
 
   private boolean isAwaitingLink() {
     return linkWait.isLinkExpected()
-        || (secondary.following() == null && linkWait.isPrimaryLagging(entry.primary(), stretch()));
+        || (following() == null && linkWait.isPrimaryLagging(entry.primary(), stretch()));
   }
 
   /**
@@ -233,7 +239,7 @@ public final class Replica {
    */
   private boolean isPrimaryJustLate() {
     return !entry.primary().equals(self())
-        && secondary.following() == null
+        && following() == null
         && linkWait.isWithinStretchedPromise(entry.primary(), headStartOfOthers(), stretch());
   }
 
@@ -248,16 +254,11 @@ public final class Replica {
 
   /** Checks the invariants that cost little. Returns the first that is broken, or null. */
   private @Nullable String brokenInvariant() {
-    if ((role == Role.LEADING) != (primaryRole != null)
-        || (role == Role.TAKING_OVER) != (takeover != null)
-        || (role == Role.FOLLOWING) != (secondary.following() != null)) {
-      return "it is " + role + ", and has the state of another role";
-    }
-    if (primaryRole == null) {
+    if (!(state instanceof Leading leading)) {
       return null;
     }
     return entry.primary().equals(self())
-        ? primaryRole.membership().brokenInvariant()
+        ? leading.primary().membership().brokenInvariant()
         : "it leads, but the entry names " + entry.primary();
   }
 
@@ -266,9 +267,8 @@ public final class Replica {
    * further request is acknowledged here, and one of them takes over.
    */
   void goOutOfService(String brokenInvariant) {
-    isOutOfService = true;
     wake();
-    endRoles("is out of service");
+    endRole(Idle.OUT_OF_SERVICE, "is out of service");
     environment().wentOutOfService(partition, brokenInvariant + "; the entry is " + entry);
   }
 
@@ -320,13 +320,13 @@ public final class Replica {
 
   /** After a pause of this server the promise has expired, but the primary may be well. */
   private boolean hasJustHeardPrimary() {
-    FollowedPrimary following = secondary.following();
+    FollowedPrimary following = following();
     return following != null
         && renewals().contacts().hasJustAsked(following.primary, headStartOfOthers());
   }
 
   boolean hasPromised(long now) {
-    FollowedPrimary following = secondary.following();
+    FollowedPrimary following = following();
     return promisedUntil - now > 0
         || (following != null && host.leases().promisedTo(following.primary, now) - now > 0);
   }
@@ -343,7 +343,7 @@ public final class Replica {
 
   /** A primary saves its own changes before it acts on them. Adding a member needn't wait. */
   private boolean mustSaveFirst(PartitionState newer) {
-    return primaryRole != null
+    return state instanceof Leading
         && newer.epoch() > entry.epoch()
         && newer.primary().equals(self())
         && !(newer.inSync().size() > entry.inSync().size() && newer.epoch() == entry.epoch() + 1)
@@ -357,33 +357,32 @@ public final class Replica {
     PartitionState before = entry;
     entry = newer;
     wake();
-    if (!isClosed) {
+    if (!isClosed()) {
       renewals().share(before, -1);
       renewals().share(newer, 1);
     }
     leftEqual = List.of();
     if (!newer.primary().equals(before.primary())) {
       linkWait.expectLink();
-    } else if (secondary.following() == null) {
+    } else if (following() == null) {
       linkWait.restart(newer.primary());
     }
     if (before.isBlank() && !newer.primary().equals(self())) {
       // The first primary needs a moment to open its links. Taking over would drop its copy.
       promise();
     }
-    FollowedPrimary following = secondary.following();
-    if (primaryRole != null) {
+    FollowedPrimary following = following();
+    if (state instanceof Leading leading) {
       if (newer.primary().equals(self())) {
-        primaryRole.adopt(before, newer);
+        leading.primary().adopt(before, newer);
       } else {
         stopLeading(newer.primary() + " leads");
       }
-    } else if (takeover != null) {
-      if (takeover.hasWritten(newer)) {
-        prepare(takeover);
+    } else if (state instanceof TakingOver taking) {
+      if (taking.takeover().hasWritten(newer)) {
+        prepare(taking.takeover());
       } else {
-        takeover = null;
-        become(Role.OUT, "another change came first");
+        endRole(Idle.WAITING, "another change came first");
       }
     } else if (following != null && !newer.primary().equals(following.primary.server())) {
       leave(newer.primary() + " leads");
@@ -403,9 +402,11 @@ public final class Replica {
   private void takeOver(String reason, Function<@Nullable List<Range>, Takeover> begin) {
     List<Range> unfinished = secondary.unfinished();
     knowsIds = unfinished != null;
-    secondary.leave(reason);
-    if (become(Role.TAKING_OVER, reason)) {
-      takeover = begin.apply(unfinished);
+    leave(reason);
+    if (checkTransition(Role.TAKING_OVER, reason)) {
+      Takeover takeover = begin.apply(unfinished);
+      enter(new TakingOver(takeover), reason);
+
       takeover.tick(now());
     }
   }
@@ -423,9 +424,8 @@ public final class Replica {
   }
 
   private boolean mayResume() {
-    return mayFollow()
+    return state == Idle.WAITING
         && !entry.isBlank()
-        && secondary.following() == null
         && entry.primary().equals(self())
         && isSureMember()
         && store.marks().isEmpty();
@@ -437,8 +437,9 @@ public final class Replica {
   }
 
   public CloseReadiness readiness() {
+    PrimaryRole primaryRole = leading();
     // A reopened replica would not know of a failed sync, and could record that it has all writes.
-    if (copy.hasFailed() || takeover != null || (primaryRole != null && !primaryRole.isIdle())) {
+    if (copy.hasFailed() || isTakingOver() || (primaryRole != null && !primaryRole.isIdle())) {
       return CloseReadiness.BUSY;
     }
     if (blankCopy != null && blankCopy.isRecording()) {
@@ -449,7 +450,7 @@ public final class Replica {
     }
     boolean canBeCleared =
         entry.inSync().size() == entry.replicas().size()
-            && (primaryRole != null || secondary.following() != null);
+            && (primaryRole != null || following() != null);
     if (canBeCleared) {
       return CloseReadiness.MARKED;
     }
@@ -470,10 +471,10 @@ public final class Replica {
 
   /** Whether it was opened a moment ago, and still waits for the links of its set. */
   public boolean isStarting() {
-    FollowedPrimary following = secondary.following();
+    FollowedPrimary following = following();
     boolean isLinked =
-        primaryRole != null
-            ? primaryRole.membership().members().stream()
+        state instanceof Leading leading
+            ? leading.primary().membership().members().stream()
                 .allMatch(member -> !member.isCounted() || member.step() == ResyncStep.COMPLETE)
             : following != null && following.isWhole;
     return !isLinked && isSureMember() && now() - openedAt < STARTUP_GRACE * stretch();
@@ -481,8 +482,8 @@ public final class Replica {
 
   /** Starts clearing the resync marks of all replicas now, if this server leads. */
   public void clearMarks() {
-    if (primaryRole != null) {
-      primaryRole.clearMarks();
+    if (state instanceof Leading leading) {
+      leading.primary().clearMarks();
     }
   }
 
@@ -501,15 +502,7 @@ public final class Replica {
    */
   private void recordLead(Takeover mine) {
     Runnable open =
-        step(
-            mine,
-            () ->
-                environment()
-                    .fence(
-                        partition,
-                        step(
-                            mine,
-                            () -> lead(mine.settled(), mine.isResumed(), mine.missedWrites()))));
+        step(mine, () -> environment().fence(partition, step(mine, () -> finish(mine))));
     if (copy.record().isUnsure()) {
       // The entry records the possible loss of writes, so it is saved before the record's unsure
       // flag is cleared.
@@ -524,31 +517,30 @@ public final class Replica {
   /** A step that is taken only if that takeover is still in progress. */
   private Runnable step(Takeover mine, Runnable step) {
     return () -> {
-      if (takeover == mine) {
+      if (state instanceof TakingOver taking && taking.takeover() == mine) {
         step.run();
       }
     };
   }
 
+  private void finish(Takeover mine) {
+    if (checkTransition(Role.LEADING, "has taken over")) {
+      lead(mine.settled(), mine.isResumed(), mine.missedWrites());
+    }
+  }
+
   private void lead(Map<ServerId, List<Range>> settled, boolean isResumed, MissedWrites missed) {
-    takeover = null;
     secondary.becamePrimary(entry.epoch());
     if (!knowsIds) {
       ids.beginAt(entry.epoch());
     }
-    if (become(Role.LEADING, "")) {
-      primaryRole = new PrimaryRole(this, settled, isResumed, missed);
-    }
+    enter(new Leading(new PrimaryRole(this, settled, isResumed, missed)), "");
   }
 
   /** Another replica leads, or is about to. */
   void stopLeading(String reason) {
-    PrimaryRole old = primaryRole;
-    if (old != null) {
-      primaryRole = null;
-      promise();
-      become(Role.OUT, reason);
-      old.end();
+    if (state instanceof Leading) {
+      endRole(Idle.WAITING, reason);
     }
   }
 
@@ -557,7 +549,7 @@ public final class Replica {
    * no member can take it.
    */
   public boolean handOver() {
-    return primaryRole != null && primaryRole.handOver();
+    return state instanceof Leading leading && leading.primary().handOver();
   }
 
   /**
@@ -566,54 +558,80 @@ public final class Replica {
    * @param quiet runs once no write is in flight
    */
   void close(Runnable quiet) {
-    if (!isClosed) {
+    if (!isClosed()) {
       renewals().share(entry, -1);
     }
-    isClosed = true;
-    endRoles("is closed");
+    endRole(Idle.CLOSED, "is closed");
     copy.whenQuiet(quiet);
   }
 
-  private void endRoles(String reason) {
-    takeover = null;
-    stopLeading(reason);
-    leave(reason);
-    if (role != Role.OUT) {
-      become(Role.OUT, reason);
+  /**
+   * Ends the current role. The state changes first, since the requests that end with the role may
+   * call this replica again.
+   */
+  private void endRole(Idle next, String reason) {
+    RoleState old = state;
+    if (old == Idle.CLOSED) {
+      return;
+    }
+    state = next;
+    if (old instanceof Leading leading) {
+      promise();
+      announce(reason);
+      leading.primary().end();
+    } else if (old instanceof Following following) {
+      left(following.primary(), reason);
+    } else if (old instanceof TakingOver) {
+      announce(reason);
     }
   }
 
   boolean isClosed() {
-    return isClosed;
+    return state == Idle.CLOSED;
   }
 
   boolean isTakingOver() {
-    return takeover != null;
+    return state instanceof TakingOver;
   }
 
   boolean mayFollow() {
-    return !isClosed && !isOutOfService && primaryRole == null && takeover == null;
+    return state == Idle.WAITING || state instanceof Following;
   }
 
-  void follow(ServerId primary) {
+  /**
+   * Accepts a primary's link.
+   *
+   * @param cleared see {@link FollowedPrimary#cleared}
+   */
+  void follow(ServerRun primary, LinkId link, long cleared) {
     // This promise covers the time until the primary asks for its first lease.
     promise();
     linkWait.linkOpened();
-    become(Role.FOLLOWING, "accepts a link of " + primary);
+    String reason = "accepts a link of " + primary.server();
+    if (checkTransition(Role.FOLLOWING, reason)) {
+      enter(new Following(new FollowedPrimary(this, primary, link, cleared)), reason);
+    }
   }
 
+  /**
+   * Leaves the link, if there is one. Its later messages are refused, and the next lease answer
+   * tells the primary.
+   */
   void leave(String reason) {
-    secondary.leave(reason);
+    if (state instanceof Following) {
+      endRole(Idle.WAITING, reason);
+    }
   }
 
-  /** Called when this secondary has left a link. The promise to its primary stays in force. */
-  void left(FollowedPrimary old, String reason) {
+  /** Ends what depends on a link. The promise to its primary stays in force. */
+  private void left(FollowedPrimary old, String reason) {
+    old.reads.end();
     long until = host.leases().promisedTo(old.primary, now());
     if (until - promisedUntil > 0) {
       promiseUntil(until);
     }
     host.leases().left(old.primary.server(), partition, old.link);
-    become(Role.OUT, reason);
+    announce(reason);
     // Their senders must ask anew anyway, and needn't wait for a slow disk to learn that.
     List<Reply> waiting = List.copyOf(flushes);
     flushes.clear();
@@ -635,21 +653,34 @@ public final class Replica {
     promiseUntil(now() + 2 * Leases.PROMISE_DURATION);
   }
 
-  /** Returns false if the diagram lacks the transition. */
-  private boolean become(Role next, String reason) {
-    if (isOutOfService ? next != Role.OUT : !role.mayBecome(next)) {
-      goOutOfService("it is " + role + ", and was to become " + next + " (" + reason + ")");
+  /**
+   * Returns whether the diagram has the transition, and goes out of service otherwise. It comes
+   * before a role's data are created, since those begin to send messages.
+   */
+  private boolean checkTransition(Role next, String reason) {
+    boolean hasEnded = state == Idle.OUT_OF_SERVICE || state == Idle.CLOSED;
+    if (hasEnded || !state.role().mayBecome(next)) {
+      Object current = hasEnded ? state : state.role();
+      goOutOfService("it is " + current + ", and was to become " + next + " (" + reason + ")");
       return false;
     }
-    role = next;
-    wake();
-    environment().changed(partition, role, entry.epoch(), reason);
     return true;
+  }
+
+  private void enter(RoleState next, String reason) {
+    state = next;
+    announce(reason);
+  }
+
+  private void announce(String reason) {
+    wake();
+    environment().changed(partition, state.role(), entry.epoch(), reason);
   }
 
   /** Handles a message from another server. */
   void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
     wake();
+    PrimaryRole primaryRole = leading();
     if (primaryRole != null && message instanceof Message.AskReadLease ask) {
       primaryRole.answerReadLeaseRequest(from, ask, reply);
     } else if (primaryRole != null && message instanceof Message.AskComparison ask) {
@@ -671,7 +702,7 @@ public final class Replica {
    * @return null if only the primary can answer
    */
   public SecondaryReads.@Nullable Read beginRead(long epoch, Range range) {
-    FollowedPrimary following = secondary.following();
+    FollowedPrimary following = following();
     return following != null
             && following.isWhole
             && epoch == entry.epoch()
@@ -683,7 +714,7 @@ public final class Replica {
 
   /** Whether this replica may answer reads as a secondary, without asking. */
   boolean hasReadLease() {
-    FollowedPrimary following = secondary.following();
+    FollowedPrimary following = following();
     return following != null && following.reads.hasLease();
   }
 
@@ -693,9 +724,9 @@ public final class Replica {
    * @param then run when that was tried
    */
   public void repair(Range range, long view, Runnable then) {
-    FollowedPrimary following = secondary.following();
-    if (primaryRole != null) {
-      primaryRole.repair(range, view, outcome -> then.run());
+    FollowedPrimary following = following();
+    if (state instanceof Leading leading) {
+      leading.primary().repair(range, view, outcome -> then.run());
     } else if (following != null) {
       environment()
           .send(
@@ -716,9 +747,9 @@ public final class Replica {
    * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
    */
   public void compare(Range range, boolean keepsPrimary, Consumer<Answer> then) {
-    FollowedPrimary following = secondary.following();
-    if (primaryRole != null) {
-      primaryRole.compare(range, true, keepsPrimary, then);
+    FollowedPrimary following = following();
+    if (state instanceof Leading leading) {
+      leading.primary().compare(range, true, keepsPrimary, then);
     } else if (following != null && following.isWhole) {
       environment()
           .send(
@@ -732,8 +763,8 @@ public final class Replica {
 
   /** Makes acknowledged writes durable on this replica. The sender asks every in-sync member. */
   public void flush(long epoch, Reply reply) {
-    if (primaryRole != null) {
-      primaryRole.flush(epoch, reply);
+    if (state instanceof Leading leading) {
+      leading.primary().flush(epoch, reply);
       return;
     }
     flushes.add(reply);
@@ -751,7 +782,12 @@ public final class Replica {
    * thread.
    */
   public @Nullable PrimaryRole leading() {
-    return primaryRole;
+    return state instanceof Leading leading ? leading.primary() : null;
+  }
+
+  /** Returns the primary whose link this replica has accepted, or null. On any thread. */
+  @Nullable FollowedPrimary following() {
+    return state instanceof Following following ? following.primary() : null;
   }
 
   /**
@@ -759,7 +795,7 @@ public final class Replica {
    * epoch.
    */
   void tellStanding(long epoch, Consumer<Answer> reply) {
-    if (isOutOfService) {
+    if (state == Idle.OUT_OF_SERVICE) {
       reply.accept(Answer.Plain.FAILED);
     } else if (blankCopy != null && entry.isBlank() && epoch == entry.epoch()) {
       promise(); // The promise keeps this member from competing with the one that asks.

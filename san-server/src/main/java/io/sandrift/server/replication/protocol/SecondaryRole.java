@@ -10,13 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The secondary's side of the replication protocol for one partition. It accepts one link
  * (replication session) from a primary at a time, and carries out that primary's writes, syncs and
- * other requests.
+ * other requests. The link itself is part of the replica's {@link RoleState}.
  */
 final class SecondaryRole {
 
   private final Replica replica;
   private final TrackedStorage copy;
-  private volatile @Nullable FollowedPrimary following;
 
   /**
    * The newest link that was accepted, or is about to be; or this server's own later term as
@@ -29,12 +28,10 @@ final class SecondaryRole {
     this.copy = copy;
   }
 
-  @Nullable FollowedPrimary following() {
-    return following;
-  }
-
   /** Where this copy may differ from other members'; null if that isn't known. */
   @Nullable List<Range> unfinished() {
+    FollowedPrimary following = replica.following();
+
     return following != null
             && (following.isWhole || !replica.rules().has(SafetyRule.ONLY_WHOLE_COPIES_SETTLE))
         ? following.unfinished.ranges()
@@ -87,7 +84,7 @@ final class SecondaryRole {
       reply.accept(Answer.Plain.REFUSED);
       return;
     }
-    leave("has a new link");
+    replica.leave("has a new link");
     newest = open.link();
     // An earlier write records its request id when it is reported, and this link may undo it.
     copy.whenAllReported(
@@ -96,12 +93,10 @@ final class SecondaryRole {
             reply.accept(Answer.Plain.REFUSED);
             return;
           }
-          following =
-              new FollowedPrimary(
-                  replica, new ServerRun(from, open.process()), open.link(), open.cleared());
+
           replica.ids().beginAt(0);
           replica.ids().add(open.ids());
-          replica.follow(from);
+          replica.follow(new ServerRun(from, open.process()), open.link(), open.cleared());
           GrainSet grains = replica.store().marks();
           if (!copy.record().isCoveredBy(open.cleared())) {
             grains.addAll(replica.store().allocated());
@@ -132,7 +127,7 @@ final class SecondaryRole {
       reply.accept(Answer.Plain.REFUSED);
       return;
     }
-    FollowedPrimary from = following;
+    FollowedPrimary from = replica.following();
     UnfinishedWrites.Received received = from == null ? null : from.unfinished.add(write);
     Durability durability = write.wantsDurability() ? Durability.BY_LOG : Durability.BY_LATER_FLUSH;
     Content content = replica.store().prepare(write.range(), write.content(), durability);
@@ -158,6 +153,8 @@ final class SecondaryRole {
   }
 
   private void sync(Message.Sync sync, Consumer<Answer> reply) {
+    FollowedPrimary following = replica.following();
+
     if (following == null || !follows(sync.link())) {
       reply.accept(Answer.Plain.REFUSED);
     } else if (replica.rules().has(SafetyRule.SYNCS_FOLLOW_THEIR_WRITES)) {
@@ -218,6 +215,8 @@ final class SecondaryRole {
   }
 
   private void complete(Message.Complete complete, Consumer<Answer> reply) {
+    FollowedPrimary following = replica.following();
+
     if (following == null || !follows(complete.link())) {
       reply.accept(Answer.Plain.REFUSED);
       return;
@@ -232,6 +231,8 @@ final class SecondaryRole {
   }
 
   private void completed(Message.Complete complete, boolean isDone, Consumer<Answer> reply) {
+    FollowedPrimary following = replica.following();
+
     if (!isDone) {
       reply.accept(Answer.Plain.FAILED);
     } else if (following == null || !follows(complete.link())) {
@@ -247,13 +248,15 @@ final class SecondaryRole {
       reply.accept(Answer.Plain.REFUSED);
       return;
     }
+    FollowedPrimary following = replica.following();
     boolean isResyncing = following != null && !following.isWhole;
     copy.clear(
         clear.step(),
         clear.epoch(),
         isDone -> {
-          if (!isDone && following != null) {
-            following.reads.returnLease();
+          FollowedPrimary now = replica.following();
+          if (!isDone && now != null) {
+            now.reads.returnLease();
           }
           if (isDone
               && clear.step() == Message.Clear.Step.SYNC
@@ -280,13 +283,15 @@ final class SecondaryRole {
    */
   private void releaseAnyLink(ServerId from, PartitionState entry, boolean hasReaders) {
     replica.learn(entry);
+    FollowedPrimary following = replica.following();
+
     if (following == null
         || !following.primary.server().equals(from)
         || entry.epoch() != replica.entry().epoch()) {
       return;
     }
     if (copy.record().isUnsure() || copy.record().isNone()) {
-      leave(from + " has lost its disk");
+      replica.leave(from + " has lost its disk");
     } else {
       replica.takeOver(null, hasReaders, from + " has lost its disk");
     }
@@ -326,6 +331,8 @@ final class SecondaryRole {
    * missed the current primary.
    */
   void flush(long epoch, Reply reply) {
+    FollowedPrimary following = replica.following();
+
     if (following == null
         || (epoch < following.link.since()
             && replica.rules().has(SafetyRule.FLUSHES_ARE_CONFIRMED))) {
@@ -343,18 +350,6 @@ final class SecondaryRole {
   }
 
   /**
-   * Leaves the link. Its later messages are refused, and the next lease answer tells the primary.
-   */
-  void leave(String reason) {
-    FollowedPrimary old = following;
-    if (old != null) {
-      following = null;
-      old.reads.end();
-      replica.left(old, reason);
-    }
-  }
-
-  /**
    * Notes that this server has become primary, so later messages of other primaries are outdated.
    */
   void becamePrimary(long since) {
@@ -362,6 +357,8 @@ final class SecondaryRole {
   }
 
   private boolean follows(LinkId link) {
+    FollowedPrimary following = replica.following();
+
     return following != null && following.link.equals(link);
   }
 

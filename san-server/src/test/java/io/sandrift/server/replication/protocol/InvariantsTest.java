@@ -75,7 +75,7 @@ class InvariantsTest {
   void aPrimaryDoesNotBecomeASecondaryAtOnce() {
     goesOutOfService(
         scene.a,
-        () -> scene.replica(scene.a).follow(scene.b.id),
+        () -> scene.replica(scene.a).follow(new ServerRun(scene.b.id, 1), new LinkId(9, 1), 0),
         "is LEADING, and was to become FOLLOWING");
   }
 
@@ -83,7 +83,7 @@ class InvariantsTest {
   void aSecondaryDoesNotFollowTwice() {
     goesOutOfService(
         scene.b,
-        () -> scene.replica(scene.b).follow(scene.a.id),
+        () -> scene.replica(scene.b).follow(new ServerRun(scene.a.id, 1), new LinkId(9, 1), 0),
         "is FOLLOWING, and was to become FOLLOWING");
   }
 
