@@ -1,5 +1,5 @@
 import io.sandrift.deploy.linux.Host;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.deploy.csi.wire.ChapKey;
@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class DyingNode implements Host {
 
-  private final Host host = new LocalHost();
+  private final Host host = new LinuxSystem();
   private final Set<List<String>> known = ConcurrentHashMap.newKeySet();
 
   /** Takes the socket, and the file of the CHAP key. */

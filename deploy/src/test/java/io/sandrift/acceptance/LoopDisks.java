@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.linux.Login;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +27,7 @@ public final class LoopDisks implements HostDisks, AutoCloseable {
   /** Whether the disks claim to be connected. */
   public volatile boolean isUp = true;
 
-  private final Host host = new LocalHost();
+  private final Host host = new LinuxSystem();
   private final Map<String, Export> exports = new ConcurrentHashMap<>();
   private final Path directory;
 

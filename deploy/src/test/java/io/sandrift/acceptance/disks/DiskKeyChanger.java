@@ -4,7 +4,7 @@ import io.sandrift.deploy.devices.BootFiles;
 import io.sandrift.deploy.devices.DiskKeyChange;
 import io.sandrift.deploy.devices.DiskPrograms;
 import io.sandrift.deploy.devices.FormattedDisk;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -23,7 +23,7 @@ public final class DiskKeyChanger {
   public static void main(String[] arguments) throws IOException {
     BootFiles files = new BootFiles(Path.of(arguments[0]), Path.of("/srv/sandrift"));
     FormattedDisk disk = new FormattedDisk(files.root().resolve("d1"), arguments[1], true);
-    DiskKeyChange change = new DiskKeyChange(new DiskPrograms(new LocalHost()), files);
+    DiskKeyChange change = new DiskKeyChange(new DiskPrograms(new LinuxSystem()), files);
     BufferedReader keys =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
     for (String key = keys.readLine(); key != null; key = keys.readLine()) {

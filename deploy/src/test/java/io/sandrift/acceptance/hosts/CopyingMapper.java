@@ -3,7 +3,7 @@ package io.sandrift.acceptance.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.linux.Host;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ final class CopyingMapper implements AutoCloseable {
 
   boolean isInstalled = true;
 
-  private final Host host = new LocalHost();
+  private final Host host = new LinuxSystem();
   private final String copy;
   private String name = "";
   private String device = "";

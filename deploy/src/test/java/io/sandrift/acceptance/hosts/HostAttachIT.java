@@ -11,7 +11,7 @@ import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.deploy.host.HostCommand;
 import io.sandrift.deploy.linux.Host;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class HostAttachIT {
 
-  private static final Host REAL = new LocalHost();
+  private static final Host REAL = new LinuxSystem();
   private static final String FSTAB = "# the system\nUUID=1 / ext4 defaults 0 1\n";
 
   @TempDir static Path directory;

@@ -15,7 +15,7 @@ import io.sandrift.deploy.csi.proto.NodeGrpc;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.linux.HostDisks;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.linux.Login;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -52,7 +52,7 @@ class CsiFailuresIT {
     cluster = new CsiCluster(directory, "--store-capacity", "20MiB");
     controller = cluster.controller;
     service =
-        new NodeService("worker", new LocalHost(), DISK, directory.toString(), Optional.empty());
+        new NodeService("worker", new LinuxSystem(), DISK, directory.toString(), Optional.empty());
     endpoint = new GrpcEndpoint();
     service.serve(endpoint);
     endpoint.listen(directory.resolve("node.sock"));

@@ -20,7 +20,7 @@ import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.load.Program;
 import io.sandrift.server.recovery.CatalogCheck.Result;
 import java.io.RandomAccessFile;
@@ -45,7 +45,7 @@ class CsiNodeIT {
 
   private static final long MIB = 1 << 20;
   private static final String NODE = "worker";
-  private static final Host HOST = new LocalHost();
+  private static final Host HOST = new LinuxSystem();
 
   @TempDir static Path directory;
   private static CsiCluster cluster;

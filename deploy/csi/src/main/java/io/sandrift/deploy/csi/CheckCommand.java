@@ -2,7 +2,7 @@ package io.sandrift.deploy.csi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminClient;
@@ -72,7 +72,7 @@ final class CheckCommand implements Runnable {
   }
 
   private void checkNode() {
-    OpenIscsi iscsi = new OpenIscsi(new LocalHost());
+    OpenIscsi iscsi = new OpenIscsi(new LinuxSystem());
     Optional<String> problem = iscsi.problem();
     add("open-iscsi", problem.isEmpty(), problem.orElse("installed"));
     add(

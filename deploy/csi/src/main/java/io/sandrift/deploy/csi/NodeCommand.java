@@ -5,7 +5,7 @@ import io.sandrift.deploy.csi.node.Registration;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.linux.Host;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.cli.StopSignal;
@@ -53,7 +53,7 @@ final class NodeCommand implements Runnable {
 
   @Override
   public void run() {
-    Host host = new LocalHost();
+    Host host = new LinuxSystem();
     OpenIscsi disks = new OpenIscsi(host);
     NodeService service =
         new NodeService(

@@ -9,7 +9,7 @@ import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.deploy.devices.DiskMounts;
 import io.sandrift.deploy.devices.DiskPrograms;
 import io.sandrift.deploy.devices.FormattedDisk;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.ServerData;
 import io.sandrift.load.ensemble.roster.Machine;
@@ -57,7 +57,7 @@ final class LocalDisks {
   private static final Duration SHARE_TIMEOUT = Duration.ofSeconds(30);
 
   final LocalMachine machine;
-  final DiskPrograms tools = new DiskPrograms(new LocalHost());
+  final DiskPrograms tools = new DiskPrograms(new LinuxSystem());
   final BootFiles files;
   final DeviceScan scan;
   final DiskMounts mounts;

@@ -2,7 +2,7 @@ package io.sandrift.deploy.host;
 
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.linux.OpenIscsi;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -22,7 +22,7 @@ public final class HostCommand {
   private HostCommand() {}
 
   public static CommandLine commandLine() {
-    Host host = LocalHost.direct();
+    Host host = LinuxSystem.direct();
     return commandLine(host, new OpenIscsi(host), Path.of("/"));
   }
 

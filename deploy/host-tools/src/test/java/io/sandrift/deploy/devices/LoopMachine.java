@@ -3,7 +3,7 @@ package io.sandrift.deploy.devices;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.deploy.linux.Host;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class LoopMachine implements Host, AutoCloseable {
   /** Replaces the output of lsblk, unless it is empty. */
   String listing = "";
 
-  private final Host real = new LocalHost();
+  private final Host real = new LinuxSystem();
   private final Path directory;
   private final List<String> devices = new ArrayList<>();
   private final Map<String, String> mappings = new HashMap<>();

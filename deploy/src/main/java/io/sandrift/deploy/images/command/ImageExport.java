@@ -11,7 +11,7 @@ import io.sandrift.deploy.images.PartialFile;
 import io.sandrift.deploy.images.StreamSink;
 import io.sandrift.deploy.images.command.ImageCopy.Comparison;
 import io.sandrift.deploy.images.export.SnapshotIdentity;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
@@ -209,7 +209,7 @@ final class ImageExport {
   }
 
   private static void requireUnused(Path device) {
-    Optional<String> user = DeviceUsers.find(new LocalHost(), device.toString());
+    Optional<String> user = DeviceUsers.find(new LinuxSystem(), device.toString());
     if (user.isPresent()) {
       throw new CommandFailure(
           ExitCode.CONFLICT, device + " is used by " + user.get() + "; end that, and repeat");

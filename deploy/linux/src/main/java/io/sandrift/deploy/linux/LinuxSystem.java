@@ -15,10 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The {@link Host} that this process runs on. The process runs either directly on the machine, or
- * in a container that shares the machine's PID namespace.
+ * Runs programs and reads files on this Linux machine, for the code that manages its disks, mounts
+ * and iSCSI logins. Tests replace it by another {@link Host}.
+ *
+ * <p>The CSI driver runs in a container, but clients such as {@code iscsiadm} must run where their
+ * daemon does. So from a container, this class finds the daemon in the PID namespace that it shares
+ * with the machine, and enters the daemon's other namespaces.
  */
-public final class LocalHost implements Host {
+public final class LinuxSystem implements Host {
 
   private static final List<String> PROGRAM_DIRECTORIES =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
@@ -35,17 +39,17 @@ public final class LocalHost implements Host {
   private volatile String lastAsked = "1";
 
   /** As the CSI driver sees it, from its container. */
-  public LocalHost() {
+  public LinuxSystem() {
     this(true);
   }
 
-  private LocalHost(boolean isInContainer) {
+  private LinuxSystem(boolean isInContainer) {
     this.isInContainer = isInContainer;
   }
 
   /** As a command on the machine itself sees it, which enters no other process's namespaces. */
-  public static LocalHost direct() {
-    return new LocalHost(false);
+  public static LinuxSystem direct() {
+    return new LinuxSystem(false);
   }
 
   /** The output goes to files, so that a program which hangs in the kernel holds no thread. */

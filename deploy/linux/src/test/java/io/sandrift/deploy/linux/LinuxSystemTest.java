@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S11")
-class LocalHostTest {
+class LinuxSystemTest {
   @Test
   void aTimeoutNamesTheProgramAndNotItsWrapper() {
     assertThatThrownBy(
             () ->
-                LocalHost.direct()
+                LinuxSystem.direct()
                     .runInNamespacesOf("iscsid", Duration.ofMillis(50), List.of("sleep", "60")))
         .hasMessageStartingWith("sleep has not finished");
   }
