@@ -1,11 +1,11 @@
 package io.sandrift.deploy.machine;
 
-import io.sandrift.server.iscsi.access.Network;
 import io.sandrift.server.node.member.JoinMessages.KnownMachine;
 import io.sandrift.server.node.member.MachineProfile;
 import io.sandrift.server.node.setup.LocalAddress;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.network.Network;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

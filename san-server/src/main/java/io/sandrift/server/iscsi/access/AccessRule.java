@@ -1,6 +1,7 @@
 package io.sandrift.server.iscsi.access;
 
 import io.sandrift.iscsi.text.InitiatorPattern;
+import io.sandrift.volume.network.Network;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -4,19 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.volume.http.HttpAnswer;
+import io.sandrift.volume.http.HttpSender;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -37,7 +33,7 @@ public final class LinkClient {
   private final Endpoint endpoint;
   private final String secret;
   private final LongConsumer onReceived;
-  private final HttpClient http;
+  private final HttpSender http;
   private final AtomicInteger preferred = new AtomicInteger();
   private final AtomicLong roundTripNanos = new AtomicLong(Duration.ofSeconds(1).toNanos());
 
@@ -46,13 +42,7 @@ public final class LinkClient {
     this.endpoint = endpoint;
     this.secret = secret;
     this.onReceived = onReceived;
-    this.http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .sslContext(endpoint.tls())
-            .build();
+    this.http = HttpSender.direct(endpoint.tls(), CONNECT_TIMEOUT);
   }
 
   boolean leadsTo(Endpoint other, String otherSecret) {
@@ -85,7 +75,7 @@ public final class LinkClient {
       return atAnyAddress(
           call.timeout(),
           address -> {
-            HttpResponse<byte[]> response =
+            HttpAnswer response =
                 send(post(address, call, body).header("Authorization", "Bearer " + secret), call);
             onReceived.accept(response.body().length);
             onAnswer.accept(response.body().length);
@@ -111,8 +101,8 @@ public final class LinkClient {
     atAnyAddress(
         timeout,
         address -> {
-          HttpResponse<byte[]> response = send(post(address, call, new byte[0]), call);
-          int status = response.statusCode();
+          HttpAnswer response = send(post(address, call, new byte[0]), call);
+          int status = response.status();
           if ((status != 401 && status != 403)
               || !problem(response.body()).path("type").asText().startsWith("urn:sandrift:")) {
             throw new IOException("HTTP " + status + " isn't the answer of a site");
@@ -148,50 +138,29 @@ public final class LinkClient {
         "site '%s' has sent a malformed answer (%s), and none of it was used", site, reason);
   }
 
-  private static HttpRequest.Builder post(String address, LinkCall<?, ?> call, byte[] body) {
-    return HttpRequest.newBuilder(URI.create(address + call.path()))
+  private HttpRequest.Builder post(String address, LinkCall<?, ?> call, byte[] body) {
+    return http.request(URI.create(address + call.path()))
         .header("Content-Type", "application/json")
         .POST(HttpRequest.BodyPublishers.ofByteArray(body));
   }
 
-  private HttpResponse<byte[]> send(HttpRequest.Builder request, LinkCall<?, ?> call)
-      throws IOException {
-    AnswerBody answer = new AnswerBody(call.maxAnswerBytes());
+  private HttpAnswer send(HttpRequest.Builder request, LinkCall<?, ?> call) throws IOException {
     long began = System.nanoTime();
-    CompletableFuture<HttpResponse<byte[]>> sent =
-        http.sendAsync(request.build(), headers -> answer);
     try {
-      HttpResponse<byte[]> response = await(sent, answer, call.timeout());
+      HttpAnswer response =
+          http.send(request, call.maxAnswerBytes(), call.timeout(), MIN_PROGRESS_BYTES)
+              .requireComplete();
       roundTripNanos.accumulateAndGet(System.nanoTime() - began, Math::min);
       return response;
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MirrorException(MirrorException.Reason.UNAVAILABLE, "this server is stopping", e);
-    } finally {
-      sent.cancel(true);
-      answer.cancel();
     }
   }
 
-  private static <T> T await(CompletableFuture<T> sent, AnswerBody answer, Duration timeout)
-      throws IOException, ExecutionException, InterruptedException {
-    while (true) {
-      int before = answer.received();
-      try {
-        return sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        if (answer.received() - before < MIN_PROGRESS_BYTES) {
-          throw new IOException("no answer in time", e);
-        }
-      }
-    }
-  }
-
-  private <A> A decode(LinkCall<?, A> call, byte[] request, HttpResponse<byte[]> response)
+  private <A> A decode(LinkCall<?, A> call, byte[] request, HttpAnswer response)
       throws IOException {
-    if (response.statusCode() != 200) {
+    if (response.status() != 200) {
       throw refusal(call, response);
     }
     if (!response
@@ -210,12 +179,11 @@ public final class LinkClient {
   /**
    * @throws IOException if another of the site's servers may answer
    */
-  private MirrorException refusal(LinkCall<?, ?> call, HttpResponse<byte[]> response)
-      throws IOException {
+  private MirrorException refusal(LinkCall<?, ?> call, HttpAnswer response) throws IOException {
     JsonNode problem = problem(response.body());
     String detail =
         ControlCharacters.escapeLine(Words.shortened(problem.path("detail").asText(), 400));
-    int status = response.statusCode();
+    int status = response.status();
     if (problem.path("type").asText().contains(":mirror-")) {
       return new MirrorException(
           status == 503 ? MirrorException.Reason.UNAVAILABLE : MirrorException.Reason.REFUSED,

@@ -8,6 +8,7 @@ import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.transport.ChannelTransport;
 import io.sandrift.server.monitoring.notify.transport.DeliveryException;
+import io.sandrift.volume.http.HttpSenders;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +48,9 @@ public final class ChannelSender implements AutoCloseable {
   ChannelSender(
       ServerId self, Supplier<String> dashboard, byte[] clusterSecret, Duration deliveryTimeout) {
     this.deliveryTimeout = deliveryTimeout;
-    this.courier = new ChannelTransport(self, dashboard, STEP_TIMEOUT);
+    this.courier =
+        new ChannelTransport(
+            self, dashboard, STEP_TIMEOUT, new HttpSenders(STEP_TIMEOUT, System.getenv()));
     this.cipher = new SecretCipher(clusterSecret);
   }
 

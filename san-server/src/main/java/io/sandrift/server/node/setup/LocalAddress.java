@@ -1,7 +1,7 @@
 package io.sandrift.server.node.setup;
 
 import io.netty.util.NetUtil;
-import io.sandrift.server.iscsi.access.Network;
+import io.sandrift.volume.network.Network;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

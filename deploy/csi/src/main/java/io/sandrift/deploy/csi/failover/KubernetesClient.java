@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.http.HttpAnswer;
+import io.sandrift.volume.http.HttpSender;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +27,14 @@ public final class KubernetesClient {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int PAGE_ITEMS = 200;
+  private static final int MAX_ANSWER_BYTES = 64 << 20;
+
+  /** An answer that brings less within each timeout counts as stalled. */
+  private static final int MIN_PROGRESS_BYTES = 4096;
 
   private final URI server;
   private final Path tokenFile;
-  private final HttpClient http;
+  private final HttpSender http;
 
   /**
    * @param tokenFile read for each request, because Kubernetes renews it
@@ -38,12 +42,7 @@ public final class KubernetesClient {
   public KubernetesClient(URI server, Path tokenFile, SSLContext tls) {
     this.server = server;
     this.tokenFile = tokenFile;
-    this.http =
-        HttpClient.newBuilder()
-            .sslContext(tls)
-            .connectTimeout(TIMEOUT)
-            .version(HttpClient.Version.HTTP_1_1)
-            .build();
+    this.http = HttpSender.direct(tls, TIMEOUT);
   }
 
   /**
@@ -92,24 +91,23 @@ public final class KubernetesClient {
 
   private JsonNode send(String method, String path, String type, String body) {
     try {
-      HttpRequest request =
-          HttpRequest.newBuilder(server.resolve(path))
-              .timeout(TIMEOUT)
+      HttpRequest.Builder request =
+          http.request(server.resolve(path))
               .header("Authorization", "Bearer " + Files.readString(tokenFile).strip())
               .header("Content-Type", type)
-              .method(method, HttpRequest.BodyPublishers.ofString(body))
-              .build();
-      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-      if (answer.statusCode() >= 300) {
+              .method(method, HttpRequest.BodyPublishers.ofString(body));
+      HttpAnswer answer =
+          http.send(request, MAX_ANSWER_BYTES, TIMEOUT, MIN_PROGRESS_BYTES).requireComplete();
+      if (answer.status() >= 300) {
         throw CsiException.unavailable(
             "Kubernetes answers "
                 + method
                 + " "
                 + path
                 + " with "
-                + answer.statusCode()
+                + answer.status()
                 + ": "
-                + Words.shortened(answer.body(), 300));
+                + Words.shortened(new String(answer.body(), StandardCharsets.UTF_8), 300));
       }
       return Json.MAPPER.readTree(answer.body());
     } catch (IOException e) {

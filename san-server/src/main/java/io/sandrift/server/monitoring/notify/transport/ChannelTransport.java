@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
+import io.sandrift.volume.http.HttpSenders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +19,8 @@ import java.util.function.Supplier;
  * @param dashboard the sender's URL, without a path
  * @param timeout for connecting, and for each answer
  */
-public record ChannelTransport(ServerId sender, Supplier<String> dashboard, Duration timeout) {
+public record ChannelTransport(
+    ServerId sender, Supplier<String> dashboard, Duration timeout, HttpSenders http) {
 
   /**
    * @param secret the channel's URL or password
@@ -44,7 +46,7 @@ public record ChannelTransport(ServerId sender, Supplier<String> dashboard, Dura
           .send(AuditMessages.syslog(channel, entries, sender), channel.authority(), timeout);
     } else {
       byte[] body = AuditMessages.webhook(channel, entries, sender);
-      new Webhook(secret).call(channel, UUID.nameUUIDFromBytes(body).toString(), body, timeout);
+      new Webhook(secret).call(channel, UUID.nameUUIDFromBytes(body).toString(), body, this);
     }
   }
 }

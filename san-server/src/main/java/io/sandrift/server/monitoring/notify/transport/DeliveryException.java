@@ -4,6 +4,7 @@ import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.net.http.HttpTimeoutException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
@@ -29,7 +30,7 @@ public final class DeliveryException extends Exception {
     if (root instanceof UnknownHostException) {
       return new DeliveryException("the host of " + place + " is unknown; check its name, and DNS");
     }
-    if (root instanceof SocketTimeoutException) {
+    if (root instanceof SocketTimeoutException || failure instanceof HttpTimeoutException) {
       return new DeliveryException(
           place + " doesn't answer in time; check the port, the kind of TLS, and the firewall");
     }

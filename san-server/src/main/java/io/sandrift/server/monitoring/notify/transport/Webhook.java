@@ -4,23 +4,15 @@ import io.sandrift.load.json.Json;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
-import io.sandrift.volume.files.CertificateAuthorities;
-import io.sandrift.volume.proxy.Proxies;
+import io.sandrift.volume.http.HttpAnswer;
+import io.sandrift.volume.http.HttpSender;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.Authenticator;
-import java.net.HttpRetryException;
-import java.net.HttpURLConnection;
-import java.net.PasswordAuthentication;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Set;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Webhook {
   private static final int MAX_CHARACTERS = 2000;
+
+  /** Only the status counts. Reading a short body keeps the connection usable. */
+  private static final int MAX_ANSWER_BYTES = 64 << 10;
 
   /** The answers that a message may get for its length or its words. */
   private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 413, 422);
@@ -67,13 +62,9 @@ public final class Webhook {
   void call(Channel channel, @Nullable Message message, ChannelTransport courier)
       throws DeliveryException {
     if (message == null) {
-      call(channel, "", null, courier.timeout());
+      call(channel, "", null, courier);
     } else {
-      call(
-          channel,
-          message.id(),
-          Json.bytes(WebhookBody.of(channel, message, courier)),
-          courier.timeout());
+      call(channel, message.id(), Json.bytes(WebhookBody.of(channel, message, courier)), courier);
     }
   }
 
@@ -81,86 +72,44 @@ public final class Webhook {
    * @param id the same for each repetition of a body
    * @param body JSON to post; null for a GET
    */
-  void call(Channel channel, String id, byte @Nullable [] body, Duration timeout)
+  void call(Channel channel, String id, byte @Nullable [] body, ChannelTransport courier)
       throws DeliveryException {
-    HttpURLConnection connection = null;
+    HttpSender http = courier.http().trusting(channel.authority());
+    String place;
     try {
-      String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
-      connection = open(URI.create(origin() + url.getRawPath() + query), System.getenv());
-      if (connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(
-            CertificateAuthorities.context(channel.authority()).getSocketFactory());
-      }
-      connection.setConnectTimeout((int) timeout.toMillis());
-      connection.setReadTimeout((int) timeout.toMillis());
-      connection.setInstanceFollowRedirects(false);
-      connection.setRequestProperty("User-Agent", "Sandrift");
-      connection.setRequestProperty("Accept", "*/*");
-      if (url.getUserInfo() != null) {
-        byte[] login = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
-        connection.setRequestProperty(
-            "Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
-      }
-      if (body != null) {
-        post(connection, id, body);
-      }
-      requireAccepted(connection.getResponseCode(), body != null);
-    } catch (HttpRetryException e) {
-      requireAccepted(e.responseCode(), body != null);
-    } catch (IOException e) {
-      throw DeliveryException.ofConnection(origin(), e);
-    } finally {
-      if (connection != null) {
-        connection.disconnect();
-      }
-    }
-  }
-
-  static HttpURLConnection open(URI url, Map<String, String> environment) throws IOException {
-    Proxies.Proxy proxy;
-    try {
-      proxy = Proxies.of(url, environment).orElse(null);
+      place = origin() + http.route(url);
     } catch (IllegalArgumentException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new DeliveryException(origin() + " can't be reached: " + e.getMessage());
     }
-    if (proxy == null) {
-      return (HttpURLConnection) url.toURL().openConnection();
+    try {
+      HttpAnswer answer = http.send(request(http, id, body), MAX_ANSWER_BYTES, courier.timeout());
+      requireAccepted(place, answer.status(), body != null);
+    } catch (IOException e) {
+      throw DeliveryException.ofConnection(place, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DeliveryException("this server is stopping");
     }
-    HttpURLConnection connection =
-        (HttpURLConnection) url.toURL().openConnection(new Proxy(Proxy.Type.HTTP, proxy.address()));
-    String[] login = proxy.login().split(":", 2);
-    if (login.length == 2 && connection instanceof HttpsURLConnection) {
-      // A header would go through the tunnel, and not to the proxy.
-      connection.setAuthenticator(
-          new Authenticator() {
-            @Override
-            protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-              return getRequestorType() == RequestorType.PROXY
-                  ? new PasswordAuthentication(login[0], login[1].toCharArray())
-                  : null;
-            }
-          });
-    } else if (login.length == 2) {
-      connection.setRequestProperty("Proxy-Authorization", proxy.authorization());
-    }
-    return connection;
   }
 
-  private static void post(HttpURLConnection connection, String id, byte[] body)
-      throws IOException {
-    connection.setRequestMethod("POST");
-    connection.setRequestProperty("Content-Type", "application/json; charset=utf-8");
-    connection.setRequestProperty("Idempotency-Key", id);
-    connection.setDoOutput(true);
-    // Otherwise Java silently posts a second time when the answer is lost.
-    connection.setFixedLengthStreamingMode(body.length);
-    try (OutputStream out = connection.getOutputStream()) {
-      out.write(body);
+  private HttpRequest.Builder request(HttpSender http, String id, byte @Nullable [] body) {
+    String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
+    HttpRequest.Builder request = http.request(URI.create(origin() + url.getRawPath() + query));
+    if (url.getUserInfo() != null) {
+      byte[] login = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
+      request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
     }
+    return body == null
+        ? request
+        : request
+            .header("Content-Type", "application/json; charset=utf-8")
+            .header("Idempotency-Key", id)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
   }
 
   /** The answer's body is not shown, because error pages repeat the path. */
-  private void requireAccepted(int status, boolean hasBody) throws DeliveryException {
+  private static void requireAccepted(String place, int status, boolean hasBody)
+      throws DeliveryException {
     if (status / 100 == 2) {
       return;
     }
@@ -169,9 +118,10 @@ public final class Webhook {
           case 301, 302, 303, 307, 308 -> "give the URL that it redirects to";
           case 400, 415, 422 -> "check the channel's format";
           case 401, 403, 404, 405, 410 -> "check that the URL is complete, and still valid";
+          case 407 -> "check the proxy's user and password";
           default -> "check that service";
         };
     String refused = hasBody && REFUSALS.contains(status) ? Delivery.REFUSED : "";
-    throw new DeliveryException(refused + origin() + " answered HTTP " + status + "; " + advice);
+    throw new DeliveryException(refused + place + " answered HTTP " + status + "; " + advice);
   }
 }

@@ -11,11 +11,13 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
+import io.sandrift.volume.http.HttpSenders;
 import jakarta.mail.internet.MimeMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MailTest {
   private static final String PASSWORD = "correct horse";
   private static final ChannelTransport COURIER =
-      new ChannelTransport(new ServerId("one"), () -> "https://one:8480", Duration.ofMinutes(1));
+      new ChannelTransport(
+          new ServerId("one"),
+          () -> "https://one:8480",
+          Duration.ofMinutes(1),
+          new HttpSenders(Duration.ofMinutes(1), Map.of()));
   private static TlsFront.Identity identity;
 
   private final GreenMail server = new GreenMail(loopback());

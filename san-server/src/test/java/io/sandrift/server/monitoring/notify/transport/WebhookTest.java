@@ -12,9 +12,9 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
+import io.sandrift.volume.http.HttpSenders;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +40,7 @@ class WebhookTest {
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private HttpServer receiver;
   private volatile int status = 200;
+  private Map<String, String> environment = Map.of();
 
   @BeforeEach
   void start() throws IOException {
@@ -66,10 +67,21 @@ class WebhookTest {
 
   @Test
   void theProxyOfTheEnvironmentIsUsed() throws Exception {
-    Webhook.open(URI.create("http://hooks.invalid/a"), Map.of("HTTP_PROXY", place()))
-        .getResponseCode();
+    environment = Map.of("HTTP_PROXY", place());
 
-    assertThat(requests).extracting(Request::line).containsExactly("GET http://hooks.invalid/a");
+    send("http://hooks.invalid/a", Channel.Format.JSON, "");
+
+    assertThat(requests).extracting(Request::line).containsExactly("POST http://hooks.invalid/a");
+  }
+
+  @Test
+  void aRefusalByTheProxyNamesIt() {
+    environment = Map.of("HTTP_PROXY", "ann:hidden-part@" + place());
+    status = 407;
+
+    assertThatThrownBy(() -> send("http://hooks.invalid/a", Channel.Format.JSON, ""))
+        .hasMessageContaining("through proxy " + place() + " answered HTTP 407")
+        .hasMessageNotContaining("hidden-part");
   }
 
   private String place() {
@@ -91,7 +103,11 @@ class WebhookTest {
             0,
             null);
     Alert alert = Alert.since(Instant.EPOCH, AlertType.STORE_FULL, "two", MARKUP);
-    new ChannelTransport(new ServerId("one"), () -> "https://one:8480", Duration.ofMinutes(1))
+    new ChannelTransport(
+            new ServerId("one"),
+            () -> "https://one:8480",
+            Duration.ofMinutes(1),
+            new HttpSenders(Duration.ofMinutes(1), environment))
         .deliver(
             new Delivery(channel, new Message("m1", 0, List.of(alert), List.of(), false)), url);
     return Json.MAPPER.readTree(requests.get(0).body());

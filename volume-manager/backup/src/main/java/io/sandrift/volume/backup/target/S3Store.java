@@ -385,8 +385,6 @@ final class S3Store implements VersionedStore {
         return TargetException.refused(
             "the certificate of %s isn't accepted (%s); name its authority with --endpoint-ca-file"
                 .formatted(endpoint, cause.getMessage()));
-      } else if (cause instanceof java.nio.channels.UnresolvedAddressException) {
-        reason = "its name is unknown";
       } else if (cause instanceof IOException && cause.getMessage() != null) {
         reason = cause.getMessage();
       }

@@ -1,6 +1,5 @@
 package io.sandrift.volume.backup.target;
 
-import io.sandrift.volume.proxy.Proxies;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,6 +115,6 @@ public record TargetLocation(
         signedRegion,
         accessKeyId,
         secretAccessKey,
-        new S3Transport(authority, Proxies.of(URI.create(server), environment)));
+        new S3Transport(URI.create(server), authority, environment));
   }
 }

@@ -1,7 +1,8 @@
-package io.sandrift.volume.proxy;
+package io.sandrift.volume.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sandrift.volume.network.Network;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -15,17 +16,17 @@ import java.util.stream.Stream;
  * Chooses the HTTP proxy for a URL from the environment variables HTTPS_PROXY, HTTP_PROXY and
  * NO_PROXY, which Java itself ignores.
  */
-public final class Proxies {
+final class Proxies {
 
   /**
    * An HTTP proxy.
    *
    * @param login {@code USER:PASSWORD}; empty for none
    */
-  public record Proxy(InetSocketAddress address, String login) {
+  record Proxy(InetSocketAddress address, String login) {
 
     /** The value of Proxy-Authorization. */
-    public String authorization() {
+    String authorization() {
       return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
     }
 
@@ -35,13 +36,6 @@ public final class Proxies {
     }
   }
 
-  private static final String TUNNEL_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
-
-  static {
-    // Java would leave the proxy's password out of CONNECT. It reads this property only once.
-    System.setProperty(TUNNEL_SCHEMES, System.getProperty(TUNNEL_SCHEMES, ""));
-  }
-
   private Proxies() {}
 
   /**
@@ -49,7 +43,7 @@ public final class Proxies {
    *
    * @throws IllegalArgumentException if the variable names no proxy
    */
-  public static Optional<Proxy> of(URI url, Map<String, String> environment) {
+  static Optional<Proxy> of(URI url, Map<String, String> environment) {
     String name = (url.getScheme() + "_proxy").toUpperCase(Locale.ROOT);
     String value = variable(name, environment);
     String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT);
@@ -82,16 +76,16 @@ public final class Proxies {
   }
 
   private static boolean covers(String entry, String host, int port) {
-    String ipv4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
-    if (entry.matches(ipv4 + "/([12]?[0-9]|3[0-2])") && host.matches(ipv4)) {
-      String[] parts = entry.split("/", 2);
-      return (number(parts[0]) ^ number(host)) >> (32 - Integer.parseInt(parts[1])) == 0;
+    String bare = host.replaceAll("[\\[\\]]", "");
+    String[] range = entry.split("/", 2);
+    if (range.length == 2 && range[1].matches("[0-9]{1,3}")) {
+      // Unlike an access rule, the entry may have bits set beyond its length.
+      return Network.address(range[0])
+          .map(address -> Network.around(address, Integer.parseInt(range[1])))
+          .flatMap(network -> Network.address(bare).filter(network::contains))
+          .isPresent();
     }
     String domain = entry.replaceFirst("^\\*?\\.", "").replaceFirst(":" + port + "$", "");
-    return entry.equals("*") || ("." + host.replaceAll("[\\[\\]]", "")).endsWith("." + domain);
-  }
-
-  private static long number(String ipv4) {
-    return Stream.of(ipv4.split("\\.")).mapToLong(Long::parseLong).reduce(0, (a, b) -> a << 8 | b);
+    return entry.equals("*") || ("." + bare).endsWith("." + domain);
   }
 }

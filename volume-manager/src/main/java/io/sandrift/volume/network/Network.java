@@ -1,17 +1,18 @@
-package io.sandrift.server.iscsi.access;
+package io.sandrift.volume.network;
 
+import com.google.common.net.InetAddresses;
+import com.google.common.primitives.Ints;
+import io.sandrift.volume.text.Words;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /**
  * An address range in CIDR notation (RFC 4632), such as {@code 10.1.0.0/16}, or a single address.
  * Two networks are equal if they cover the same addresses.
  */
 public final class Network {
-
-  private static final Pattern ADDRESS = Pattern.compile("[0-9]+(\\.[0-9]+){3}|[0-9a-fA-F:.]*:.*");
 
   private final byte[] prefix;
   private final int bits;
@@ -28,25 +29,25 @@ public final class Network {
    */
   public static Network parse(String text) {
     String[] parts = text.split("/", 2);
-    try {
-      if (!ADDRESS.matcher(parts[0]).matches() || parts[0].indexOf('%') >= 0) {
-        throw new IllegalArgumentException(refusal(text));
-      }
-      byte[] address = InetAddress.getByName(parts[0]).getAddress();
-      int bits = parts.length == 1 ? address.length * 8 : Integer.parseInt(parts[1]);
-      if (bits < 0 || bits > address.length * 8) {
-        throw new IllegalArgumentException(refusal(text));
-      }
-      for (int bit = bits; bit < address.length * 8; bit++) {
-        if (bit(address, bit)) {
-          throw new IllegalArgumentException(
-              "network '" + text + "' has bits set beyond /" + bits + "; expected zeros there");
-        }
-      }
-      return new Network(address, bits);
-    } catch (UnknownHostException | NumberFormatException e) {
-      throw new IllegalArgumentException(refusal(text), e);
+    InetAddress address = address(parts[0]).orElseThrow(() -> refusal(text));
+    int maxBits = address.getAddress().length * 8;
+    Integer bits = parts.length == 1 ? Integer.valueOf(maxBits) : Ints.tryParse(parts[1]);
+    if (bits == null || bits < 0 || bits > maxBits) {
+      throw refusal(text);
     }
+    Network network = around(address, bits);
+    if (!Arrays.equals(network.prefix, address.getAddress())) {
+      throw new IllegalArgumentException(
+          "network '" + text + "' has bits set beyond /" + bits + "; expected zeros there");
+    }
+    return network;
+  }
+
+  /** Reads an IP address without a zone. Never asks DNS; empty for any other text. */
+  public static Optional<InetAddress> address(String text) {
+    return text.indexOf('%') < 0 && InetAddresses.isInetAddress(text)
+        ? Optional.of(InetAddresses.forString(text))
+        : Optional.empty();
   }
 
   /** The network of that length that has the address. */
@@ -60,16 +61,7 @@ public final class Network {
 
   /** Whether the address is in this network. */
   public boolean contains(InetAddress address) {
-    byte[] bytes = address.getAddress();
-    if (bytes.length != prefix.length) {
-      return false;
-    }
-    for (int bit = 0; bit < bits; bit++) {
-      if (bit(bytes, bit) != bit(prefix, bit)) {
-        return false;
-      }
-    }
-    return true;
+    return equals(around(address, bits));
   }
 
   @Override
@@ -91,13 +83,9 @@ public final class Network {
     }
   }
 
-  private static boolean bit(byte[] bytes, int index) {
-    return (bytes[index / 8] >> (7 - index % 8) & 1) != 0;
-  }
-
-  private static String refusal(String text) {
-    return "'"
-        + (text.length() > 60 ? text.substring(0, 60) + "..." : text)
-        + "' is no network, such as 10.1.0.0/16, 192.168.1.7 or fd00::/8";
+  private static IllegalArgumentException refusal(String text) {
+    return new IllegalArgumentException(
+        "'%s' is no network, such as 10.1.0.0/16, 192.168.1.7 or fd00::/8"
+            .formatted(Words.shortened(text, 60)));
   }
 }

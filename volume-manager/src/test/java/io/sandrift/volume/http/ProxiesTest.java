@@ -1,4 +1,4 @@
-package io.sandrift.volume.proxy;
+package io.sandrift.volume.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,7 +22,11 @@ class ProxiesTest {
     "https://s3.example.com:9000, s3.example.com:9000, false",
     "https://s3.example.com, *, false",
     "https://192.0.2.7, 192.0.2.0/24, false",
-    "https://192.0.2.7, 192.0.2.128/25, true"
+    "https://192.0.2.7, 192.0.2.128/25, true",
+    "https://192.0.2.7, 192.0.2.9/24, false",
+    "https://192.0.2.7, 999.0.2.0/24, true",
+    "https://[2001:db8::7], 2001:db8::/32, false",
+    "https://[2001:db8::7], 0.0.0.0/0, true"
   })
   void theProxyOfTheSchemeIsUsedUnlessTheHostIsExempt(URI url, String exempt, boolean isUsed) {
     assertThat(Proxies.of(url, Map.of("HTTPS_PROXY", "proxy:3128", "no_proxy", exempt)).isPresent())
