@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.powercuts;
 
+import io.sandrift.server.store.file.StoreFeature;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -58,7 +59,7 @@ class WriteLogIT {
       for (Path store : damaged) {
         await()
             .atMost(SOON)
-            .until(() -> Superblock.readOrCreate(store.resolve("store.json"), false).hasLog());
+            .until(() -> Superblock.read(store.resolve("store.json")).requires(StoreFeature.WRITE_LOG));
       }
       cluster.awaitWhole("v");
 

@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.SuperblockFile;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.IoStatus;
@@ -61,6 +63,7 @@ public final class ExtentStore implements AutoCloseable {
   private final StoreOptions options;
   private final FileLayer layer;
   private final DirectoryLock lock;
+private final SuperblockFile superblock;
   private final ExtentIndex index;
   private final RunRecord run;
   private final boolean hasLostPower;
@@ -78,7 +81,7 @@ public final class ExtentStore implements AutoCloseable {
   private final DiskFailureDetector failures = new DiskFailureDetector();
   private final StoreSpace space;
   private final SpaceCounter counter;
-  private final StoreLayers layers;
+  private final LayerJournal layers;
   private final ChecksummedFileOpener fileOpener;
   private final StoreDamage damage = new StoreDamage(this);
   private final ChecksumMarkClearer clearer;
@@ -120,8 +123,7 @@ public final class ExtentStore implements AutoCloseable {
       Path directory,
       StoreOptions options,
       FileLayer layer,
-      DirectoryLock lock,
-      ExtentIndex index,
+      DirectoryLock lock, SuperblockFile superblock, ExtentIndex index,
       RunRecord run,
       boolean hasLostPower) {
     this.directory = directory;
@@ -129,9 +131,9 @@ public final class ExtentStore implements AutoCloseable {
     this.dispatcher = new IoDispatcher(options.isIsolated());
     this.inline = new InlineIo(options.isIsolated());
     this.layer = layer;
-    this.lock = lock;
+    this.lock = lock; this.superblock = superblock;
     this.index = index;
-    this.layers = new StoreLayers(directory, layer, index.writer());
+    this.layers = new LayerJournal(directory, layer, index.writer(), superblock);
     this.run = run;
     this.hasLostPower = hasLostPower;
     this.probe = new WriteProbe(layer, directory.resolve("probe"), health.watch());
@@ -142,7 +144,7 @@ public final class ExtentStore implements AutoCloseable {
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
     writebackThread.setDaemon(true);
-    this.space = new StoreSpace(layer, directory, options, layers::setHighSlotsFormat);
+    this.space = new StoreSpace(layer, directory, options, superblock);
     this.counter = new SpaceCounter(this, layer, directory.resolve("used"), this::allVolumes);
     this.clearer = new ChecksumMarkClearer(this::slotPools, syncer, this::maintainVolumes);
     this.fileOpener =
@@ -357,7 +359,10 @@ public final class ExtentStore implements AutoCloseable {
     return log;
   }
 
-  /** Whether earlier runs have lost writes. */
+  /** The unique id that the store got when it was made. */
+public String id() { return superblock.contents().id(); }
+
+/** Whether earlier runs have lost writes. */
   public RunRecord run() {
     return run;
   }
@@ -496,11 +501,13 @@ public final class ExtentStore implements AutoCloseable {
     return options.cache();
   }
 
-  StoreLayers layers() {
+  LayerJournal layers() {
     return layers;
   }
 
-  StoreSpace space() {
+  SuperblockFile superblock() { return superblock; }
+
+StoreSpace space() {
     return space;
   }
 
@@ -656,7 +663,7 @@ public final class ExtentStore implements AutoCloseable {
       log.lowerFormat();
       if (isHealthy() && !compression.savings().isAny()) {
         index.sync();
-        layers.clearCompressedFormat();
+        superblock.release(StoreFeature.COMPRESSION);
       }
     } catch (IOException | RocksDBException e) {
       hasLastSyncFailed = true;

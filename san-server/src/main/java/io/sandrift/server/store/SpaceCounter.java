@@ -97,13 +97,12 @@ final class SpaceCounter {
     Map<VolumeId, Saved> saved = new HashMap<>();
     Trusted found = load(saved);
     boolean isUnchanged = true;
-    // A disk that seemed fuller than before the start could have its trash purged.
-    double formerFill = saved.isEmpty() && found == Trusted.NOTHING ? formerFill() : 0;
     for (LineageStore volume : volumes.get()) {
       Saved its = saved.getOrDefault(volume.id(), new Saved(0, 0));
       isUnchanged &= its.slotBytes() == space(volume).slotBytes();
       long slotBytes = Math.max(its.slotBytes(), space(volume).slotBytes());
-      space(volume).estimate(formerFill + (double) its.writtenBytes() / Math.max(1, slotBytes));
+      // Never more than the last count: a disk that seemed fuller could have its trash purged.
+space(volume).estimate((double) its.writtenBytes() / Math.max(1, slotBytes));
     }
     // Slots that have changed after an orderly end show that another version has run.
     boolean isOutdated = store.hasLostPower() || (found == Trusted.BITS_AND_SUMS && !isUnchanged);
@@ -129,11 +128,6 @@ final class SpaceCounter {
     }
   }
 
-  /** The part of the slots that earlier versions count as used. */
-  private double formerFill() {
-    long trimmed = store.slotPools().stream().mapToLong(SlotPool::formerlyTrimmedBytes).sum();
-    return Math.max(0, 1 - (double) trimmed / Math.max(1, slotBytes()));
-  }
 
   private long slotBytes() {
     return volumes.get().stream().mapToLong(volume -> space(volume).slotBytes()).sum();

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
@@ -191,7 +192,7 @@ public final class StoreLog {
 
   private void setFormat(boolean hasLog) throws IOException {
     isFormatRaised = true; // a change that fails may have been made
-    store.layers().setLogFormat(hasLog);
+    if (hasLog) { store.superblock().require(StoreFeature.WRITE_LOG); } else { store.superblock().release(StoreFeature.WRITE_LOG, StoreFeature.FIRST_WRITE_LOG); }
     isFormatRaised = hasLog;
   }
 

@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.SuperblockFile;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
@@ -109,24 +111,27 @@ public final class StoreOpener {
     DirectoryLock lock = DirectoryLock.take(directory.resolve("lock"));
     ExtentIndex index = null;
     try {
-      Path superblock = directory.resolve("store.json");
-      boolean hasIndex = checkParts(superblock);
+      Path path = directory.resolve("store.json");
+SuperblockFile existing = Files.exists(path) ? SuperblockFile.open(path) : null;
+Superblock found = existing == null ? null : existing.contents();
+boolean hasIndex = checkParts(found != null);
       index =
           new ExtentIndex(
               new IndexDatabase(
                   directory.resolve("index"), directory.resolve("synced"), layer, listeners));
       RunRecord run = new RunRecord(layer, directory.resolve("run"));
-      boolean hasLostPower = hasLostPower(run, ledger, superblock) && hasIndex;
+      boolean hasLostPower = hasLostPower(run, ledger, found) && hasIndex;
       if (run.followsFailedSync()) {
         dropCachedPages();
       }
       Map<VolumeId, Long> generations = hasIndex ? load(index) : Map.of();
       boolean hasJournal =
-          Files.exists(superblock) && Superblock.readOrCreate(superblock, false).hasJournal();
+          found != null && found.requires(StoreFeature.JOURNAL);
       List<ByteBuffer> journal = hasJournal && !hasLostPower ? readJournal() : List.of();
 
       index.begin();
-      boolean hasLog = Superblock.readOrCreate(superblock, !Files.exists(superblock)).hasLog();
+      SuperblockFile superblock = existing != null ? existing : SuperblockFile.create(path);
+boolean hasLog = superblock.contents().requires(StoreFeature.WRITE_LOG) || superblock.contents().requires(StoreFeature.FIRST_WRITE_LOG);
       try {
         index.keepSummary();
         if (hasJournal) {
@@ -139,7 +144,7 @@ public final class StoreOpener {
         throw unwritable(e);
       }
       ExtentStore store =
-          new ExtentStore(directory, options, layer, lock, index, run, hasLostPower);
+          new ExtentStore(directory, options, layer, lock, superblock, index, run, hasLostPower);
       for (VolumeSummary volume : index.summary().volumes()) {
         store.register(volume, generations.getOrDefault(volume.id(), FlushGenerations.NONE));
       }
@@ -162,21 +167,20 @@ public final class StoreOpener {
    * Whether there is an index. An index without a superblock is what a first start leaves that was
    * ended early; but not if there are extents.
    */
-  private boolean checkParts(Path superblock) throws StoreException {
+  private boolean checkParts(boolean hasSuperblock) throws StoreException {
     Path index = directory.resolve("index");
     boolean hasIndex = Files.exists(index.resolve("CURRENT"));
-    if (Files.exists(superblock)) {
-      Superblock.readOrCreate(superblock, false);
+    if (hasSuperblock) {
       if (!hasIndex) {
         throw missing("the extent index in " + index);
       }
     } else if (!files(EXTENT_FILE).isEmpty()) {
-      throw missing(superblock.toString());
+      throw missing(directory.resolve("store.json").toString());
     }
     return hasIndex;
   }
 
-  private boolean hasLostPower(RunRecord run, FailedSyncSource ledger, Path superblock)
+  private boolean hasLostPower(RunRecord run, FailedSyncSource ledger, @Nullable Superblock superblock)
       throws StoreException {
     try {
       run.collectEarlierErrors();
@@ -186,8 +190,7 @@ public final class StoreOpener {
     boolean isFailureNoted;
     try {
       isFailureNoted =
-          Files.exists(superblock)
-              && ledger.hasNotedFailedSync(Superblock.readOrCreate(superblock, false).id());
+          superblock != null && ledger.hasNotedFailedSync(superblock.id());
     } catch (IOException e) {
       throw unreadable(directory.resolve("ledger"), e);
     }
@@ -270,10 +273,10 @@ public final class StoreOpener {
   }
 
   /** Lowers the format too, so that no later start replays the same entries over newer records. */
-  private static void replay(List<ByteBuffer> journal, ExtentIndex index, Path superblock)
+  private static void replay(List<ByteBuffer> journal, ExtentIndex index, SuperblockFile superblock)
       throws IOException, RocksDBException {
     index.writer().replay(journal);
-    Superblock.setJournal(superblock, false);
+    superblock.release(StoreFeature.JOURNAL);
   }
 
   private static void dropPending(ExtentIndex index, Map<VolumeId, Long> generations)

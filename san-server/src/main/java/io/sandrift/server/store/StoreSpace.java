@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.SuperblockFile;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer;
@@ -37,13 +39,8 @@ final class StoreSpace {
   /** By so much a {@link SpaceClaim#LOAN} may exceed the configured capacity. */
   private static final int MAX_LOAN_BYTES = 64 << 20;
 
-  /** Changes the store's format durably. */
-  @FunctionalInterface
-  interface FormatChange {
-    void make() throws IOException;
-  }
 
-  private final FormatChange allowHighSlots;
+  private final SuperblockFile superblock;
   private volatile boolean areHighSlotsAllowed;
   private volatile long bytesWithoutSlots;
   private final FileLayer layer;
@@ -68,8 +65,8 @@ final class StoreSpace {
   /** When a write was last refused; at first, long ago. */
   private volatile long refusedNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
-  StoreSpace(FileLayer layer, Path directory, StoreOptions options, FormatChange allowHighSlots) {
-    this.allowHighSlots = allowHighSlots;
+  StoreSpace(FileLayer layer, Path directory, StoreOptions options, SuperblockFile superblock) {
+    this.superblock = superblock;
     this.layer = layer;
     this.directory = directory;
     this.options = options;
@@ -183,7 +180,7 @@ final class StoreSpace {
   private boolean mayUseHighSlots() {
     if (!areHighSlotsAllowed) {
       try {
-        allowHighSlots.make();
+        superblock.require(StoreFeature.HIGH_SLOTS);
         areHighSlotsAllowed = true;
       } catch (IOException e) {
         LOG.error("the format of {} can't be raised for more slots; check the disk", directory, e);

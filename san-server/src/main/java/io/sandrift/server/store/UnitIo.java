@@ -58,14 +58,14 @@ final class UnitIo {
 
   private final VolumeId id;
   private final UnitRecords records;
-  private final StoreLayers layers;
+  private final LayerJournal layers;
   private final DiskFailureDetector failures;
   private final UnitLocks locks;
   private final Paths usual;
   private final Paths logged;
   private volatile boolean isRetired;
 
-  UnitIo(VolumeId id, UnitRecords records, StoreLayers layers, DiskFailureDetector failures) {
+  UnitIo(VolumeId id, UnitRecords records, LayerJournal layers, DiskFailureDetector failures) {
     this.id = id;
     this.records = records;
     this.locks = records.locks();

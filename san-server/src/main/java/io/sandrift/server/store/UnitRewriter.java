@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.compression.Scratch;
@@ -330,7 +331,7 @@ final class UnitRewriter {
       if (!UnitFrames.decodesTo(plain, stored.bytes(), encoded.frames())) {
         throw new IllegalStateException("unit " + rewrite.unit + " doesn't decode to its data");
       }
-      store.layers().setCompressedFormat();
+      store.superblock().require(StoreFeature.COMPRESSION);
       rewrite.to = slots.takeMainExtent(SpaceClaim.REPAYMENT);
       slots.fill(rewrite.to, 0, stored.bytes().limit(storedBytes), null);
       rewrite.expect(stored.bytes().limit(storedBytes));

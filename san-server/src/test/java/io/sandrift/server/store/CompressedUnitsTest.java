@@ -264,6 +264,6 @@ class CompressedUnitsTest {
   }
 
   private int format() throws Exception {
-    return Superblock.readOrCreate(store.disk.directory.resolve("store.json"), false).format();
+    return Superblock.read(store.disk.directory.resolve("store.json")).format();
   }
 }

@@ -190,12 +190,9 @@ class CountedSpaceTest {
   }
 
   @Test
-  void writesContinueWhileAStoreIsCountedThoughItsEstimateExceedsTheCapacity() throws Exception {
-    scatterAndClose(files);
+  void whileAStoreIsCountedItSeemsNoFullerThanItIsAndWritesContinue() throws Exception {
+    long used = scatterAndClose(files);
     forgetCounts(files);
-    try (FileLayer.ExtentFile trimmed = files.open(directory.resolve("trimmed-1024k-0"))) {
-      trimmed.write(ByteBuffer.allocate(4).putChar(0, (char) 1).putChar(2, (char) 128), 0);
-    }
     CompletableFuture<Void> counting = new CompletableFuture<>();
     CompletableFuture<Void> written = new CompletableFuture<>();
     FileLayer slow =
@@ -211,9 +208,7 @@ class CountedSpaceTest {
       LineageStore volume = store.replica(ID, UNIT);
       try {
         await().atMost(SOON).until(counting::isDone);
-        assertThat(store.allocatedBytes(ID))
-            .as("what the earlier version has counted")
-            .isCloseTo((long) MANY_UNITS * UNIT - UNIT / 2, within(1L));
+        assertThat(store.allocatedBytes(ID)).isBetween(1L, used);
         Disk disk = new Disk(volume);
         for (int unit : List.of(0, 100, MANY_UNITS)) {
           assertThat(disk.write(unit, BLOCK, filled(BLOCK, 2))).isEqualTo(IoStatus.OK);

@@ -460,10 +460,10 @@ class ExtentStoreTest {
     open().close();
     Path superblock = directory.resolve("store.json");
     Files.writeString(
-        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":37"));
+        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":38"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 37");
+        .hasMessageContaining("format 38");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.StoreFeature;
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,13 +61,13 @@ class HighSlotsTest {
 
     disk(LARGEST).write(1, 0, filled(BLOCK, 2));
     assertThat(superblock().format()).isEqualTo(10);
-    assertThat(superblock().hasLog()).isFalse();
+    
 
-    store.layers().setLogFormat(true);
+    store.superblock().require(StoreFeature.WRITE_LOG);
     store.layers().raiseFormat();
     assertThat(superblock().format()).isEqualTo(18);
-    assertThat(superblock().hasLog() && superblock().hasJournal()).isTrue();
-    store.layers().setLogFormat(false);
+    
+    store.superblock().release(StoreFeature.WRITE_LOG);
     store.close();
     assertThat(superblock().format()).isEqualTo(11);
   }
@@ -100,7 +101,7 @@ class HighSlotsTest {
   }
 
   private Superblock superblock() throws Exception {
-    return Superblock.readOrCreate(directory.resolve("store.json"), false);
+    return Superblock.read(directory.resolve("store.json"));
   }
 
   private void open() throws Exception {

@@ -625,11 +625,11 @@ class StoreLogTest {
   void olderVersionsAreShutOutUntilAnOrderlyStop() throws Exception {
     Path superblock = store.directory.resolve("store.json");
     log(0, 2);
-    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(7);
+    assertThat(Superblock.read(superblock).format()).isEqualTo(7);
 
     store.close();
 
-    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(1);
+    assertThat(Superblock.read(superblock).format()).isEqualTo(1);
   }
 
   private void logAroundASnapshot() {

@@ -117,7 +117,7 @@ public final class Disk implements AutoCloseable {
     try {
       Files.createDirectories(path);
       DurableFiles.syncDirectory(opener.directory());
-      String id = Superblock.readOrCreate(path.resolveSibling("store.json"), false).id();
+      String id = store.id();
       RunRecord run = store.run();
       ReplicaMetadataStore.Store described =
           new ReplicaMetadataStore.Store(
@@ -125,7 +125,7 @@ public final class Disk implements AutoCloseable {
       ledger = ReplicaMetadataStore.open(files, path, described, run.cacheId());
       store.log().start(ledger.loggedMarks());
       return new Disk(number, store, ledger);
-    } catch (IOException | StoreException | RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       FaultHandler.reportIfBug("Opening " + path, e);
       if (ledger != null) {
         ledger.close();

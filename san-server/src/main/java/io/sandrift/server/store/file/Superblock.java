@@ -1,159 +1,157 @@
 package io.sandrift.server.store.file;
 
+import static io.sandrift.server.store.file.StoreFeature.COMPRESSION;
+import static io.sandrift.server.store.file.StoreFeature.FIRST_WRITE_LOG;
+import static io.sandrift.server.store.file.StoreFeature.HIGH_SLOTS;
+import static io.sandrift.server.store.file.StoreFeature.JOURNAL;
+import static io.sandrift.server.store.file.StoreFeature.LAYERS;
+import static io.sandrift.server.store.file.StoreFeature.WRITE_LOG;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.UUID;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of {@code store.json}, which identifies a store and its on-disk format.
+ * The contents of {@code store.json}, which identifies a store, and says which features a version
+ * must know in order to open it.
  *
- * @param format the version of the directory's layout
+ * <p>Format 37 lists the features by name. Each of the formats 1 to 36 stands for a fixed set of
+ * them, and is written whenever it fits, so that the releases that know only numbers can still open
+ * the store. A new feature needs only its constant in {@link StoreFeature}.
+ *
  * @param id the store's unique id
  */
-public record Superblock(int format, String id) {
+public record Superblock(String id, Set<StoreFeature> requires) {
 
-  /** The layout of a new store. */
-  static final int FORMAT = 1;
+  private static final int NAMED_FORMAT = 37;
 
-  /** The layout with layer records, set before the first such record is written. */
-  private static final int LAYERED_FORMAT = 2;
-
-  /** The same with a journal that a start must replay. An orderly stop goes back to format 2. */
-  private static final int JOURNAL_FORMAT = 3;
-
-  /**
-   * Added to any of these while a start must replay the write log, until an orderly stop. Versions
-   * 0.5 and 0.6 added 3 for their log, whose batches had another checksum.
-   */
-  private static final int WITH_LOG = 6;
-
-  /** Added to any of those for good, before the first slot beyond 64 TiB is used. */
-  private static final int WITH_HIGH_SLOTS = JOURNAL_FORMAT + WITH_LOG;
-
-  /**
-   * Added to any of those before the first unit is compressed, until an orderly stop without one.
-   */
-  private static final int WITH_COMPRESSION = 2 * WITH_HIGH_SLOTS;
-
-  private static final int NEWEST_FORMAT = 2 * WITH_COMPRESSION;
+  /** The features of the formats 1 to 36, in that order. Never changes. */
+  private static final List<Set<StoreFeature>> NUMBERED = numberedFormats();
 
   /**
    * The file's fields.
    *
-   * @param checksum of the two others; versions up to 0.6 write none
+   * @param requires only in format 37
+   * @param checksum of the other fields; releases up to 0.6 write none
    */
-  private record Stored(int format, String id, @Nullable String checksum) {}
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private record Stored(
+      int format, String id, @Nullable List<String> requires, @Nullable String checksum) {
 
-  public boolean hasJournal() {
-    return formatWithoutLog() == JOURNAL_FORMAT;
+    boolean isIntact() {
+      if (format == NAMED_FORMAT) {
+        return requires != null && checksumOf(format, id, requires).equals(checksum);
+      }
+      return checksum == null || checksum.equals(checksumOf(format, id, List.of()));
+    }
   }
 
-  public boolean hasLog() {
-    return format - forCompression() - forHighSlots() > JOURNAL_FORMAT;
+  public Superblock {
+    requires = Set.copyOf(requires);
   }
 
-  private int forHighSlots() {
-    return format - forCompression() > WITH_HIGH_SLOTS ? WITH_HIGH_SLOTS : 0;
+  private static List<Set<StoreFeature>> numberedFormats() {
+    List<Set<StoreFeature>> formats =
+        new ArrayList<>(List.of(Set.of(), Set.of(LAYERS), Set.of(LAYERS, JOURNAL)));
+    repeatWith(FIRST_WRITE_LOG, 3, formats); // 4 to 6
+    repeatWith(WRITE_LOG, 3, formats); // 7 to 9
+    repeatWith(HIGH_SLOTS, 9, formats); // 10 to 18
+    repeatWith(COMPRESSION, 18, formats); // 19 to 36
+    return List.copyOf(formats);
   }
 
-  private int forCompression() {
-    return format > WITH_COMPRESSION ? WITH_COMPRESSION : 0;
+  /** Appends the first {@code count} formats again, each with one more feature. */
+  private static void repeatWith(StoreFeature feature, int count, List<Set<StoreFeature>> formats) {
+    for (int i = 0; i < count; i++) {
+      Set<StoreFeature> features = new HashSet<>(formats.get(i));
+      features.add(feature);
+      formats.add(Set.copyOf(features));
+    }
   }
 
-  private int formatWithoutLog() {
-    return (format - 1) % JOURNAL_FORMAT + 1;
+  public boolean requires(StoreFeature feature) {
+    return requires.contains(feature);
   }
 
-  private String checksum() {
-    return TextChecksum.of(format + " " + id);
+  /** The format in which it is written. */
+  public int format() {
+    int index = NUMBERED.indexOf(requires);
+    return index < 0 ? NAMED_FORMAT : index + 1;
   }
 
-  /** Reads the file, or writes a new one if the directory has no store yet. */
-  public static Superblock readOrCreate(Path file, boolean isNew) throws StoreException {
+  /**
+   * @throws StoreException if the file can't be read, is damaged, or needs a newer version
+   */
+  public static Superblock read(Path file) throws StoreException {
+    Stored stored;
     try {
-      if (isNew) {
-        Superblock created = new Superblock(FORMAT, UUID.randomUUID().toString());
-        created.write(file);
-        return created;
-      }
-      Stored stored = readStored(file);
-      Superblock read = new Superblock(stored.format, stored.id);
-      if (read.format < FORMAT || read.format > NEWEST_FORMAT) {
-        throw new StoreException(
-            file
-                + " says format "
-                + read.format
-                + ", and this version of Sandrift knows formats "
-                + FORMAT
-                + " to "
-                + NEWEST_FORMAT
-                + " only; start the version that wrote it, or a newer one");
-      }
-      if (stored.checksum != null && !stored.checksum.equals(read.checksum())) {
-        throw new StoreException(
-            file
-                + " is damaged: it doesn't match its checksum. Nothing was changed; restore it from a backup");
-      }
-      return read;
+      stored = Json.read(Files.readAllBytes(file), Stored.class);
     } catch (JsonProcessingException e) {
-      throw new StoreException(
-          file
-              + " is damaged: "
-              + e.getOriginalMessage()
-              + ". Nothing was changed; restore it from a backup",
-          e);
+      throw new StoreException(damage(file, e.getOriginalMessage()), e);
     } catch (IOException e) {
-      throw new StoreException(file + " can't be read or written: " + e.getMessage(), e);
+      throw new StoreException(file + " can't be read: " + e.getMessage(), e);
     }
-  }
-
-  /** Changes the format durably, like the next methods. One thread at a time calls them. */
-  public static void setJournal(Path file, boolean hasJournal) throws IOException {
-    Superblock now = read(file);
-    int forLog = now.format - now.formatWithoutLog();
-    new Superblock((hasJournal ? JOURNAL_FORMAT : LAYERED_FORMAT) + forLog, now.id).write(file);
-  }
-
-  public static void setLog(Path file, boolean hasLog) throws IOException {
-    Superblock now = read(file);
-    int forOthers = now.forHighSlots() + now.forCompression();
-    new Superblock(now.formatWithoutLog() + (hasLog ? WITH_LOG : 0) + forOthers, now.id)
-        .write(file);
-  }
-
-  public static void setHighSlots(Path file) throws IOException {
-    Superblock now = read(file);
-    if (now.forHighSlots() == 0) {
-      new Superblock(now.format + WITH_HIGH_SLOTS, now.id).write(file);
+    if (stored.format < 1 || stored.format > NAMED_FORMAT) {
+      throw tooNew(
+          "%s says format %s, and this version of Sandrift knows formats 1 to %s only"
+              .formatted(file, stored.format, NAMED_FORMAT));
     }
-  }
-
-  public static void setCompressed(Path file, boolean hasCompressedUnits) throws IOException {
-    Superblock now = read(file);
-    int wanted = hasCompressedUnits ? WITH_COMPRESSION : 0;
-    if (now.forCompression() != wanted) {
-      new Superblock(now.format - now.forCompression() + wanted, now.id).write(file);
+    if (!stored.isIntact()) {
+      throw new StoreException(damage(file, "it doesn't match its checksum"));
     }
+    return new Superblock(
+        stored.id,
+        stored.format == NAMED_FORMAT
+            ? named(file, Objects.requireNonNull(stored.requires))
+            : NUMBERED.get(stored.format - 1));
   }
 
-  private static Superblock read(Path file) throws IOException {
-    try {
-      return readOrCreate(file, false);
-    } catch (StoreException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getMessage(), e);
+  private static Set<StoreFeature> named(Path file, List<String> names) throws StoreException {
+    Set<StoreFeature> known = new HashSet<>();
+    List<String> unknown = new ArrayList<>();
+    for (String name : names) {
+      StoreFeature.named(name).ifPresentOrElse(known::add, () -> unknown.add("'" + name + "'"));
     }
+    if (!unknown.isEmpty()) {
+      throw tooNew(
+          "%s requires %s, which this version of Sandrift doesn't know"
+              .formatted(file, String.join(", ", unknown)));
+    }
+    return known;
   }
 
-  private static Stored readStored(Path file) throws IOException {
-    return Json.MAPPER.readValue(Files.readAllBytes(file), Stored.class);
+  private static StoreException tooNew(String why) {
+    return new StoreException(why + "; start the version that wrote it, or a newer one");
   }
 
-  private void write(Path file) throws IOException {
-    DurableFiles.replace(file, Json.bytes(new Stored(format, id, checksum())));
+  private static String damage(Path file, String what) {
+    return file + " is damaged: " + what + ". Nothing was changed; restore it from a backup";
+  }
+
+  /** Replaces the file durably. */
+  void write(Path file) throws IOException {
+    int format = format();
+    boolean isNamed = format == NAMED_FORMAT;
+    List<String> names =
+        isNamed ? requires.stream().map(StoreFeature::storedName).sorted().toList() : List.of();
+    Stored stored = new Stored(format, id, isNamed ? names : null, checksumOf(format, id, names));
+    DurableFiles.replace(file, Json.bytes(stored));
+  }
+
+  /** The checksum of the format, the id and the names, with a space between each two. */
+  private static String checksumOf(int format, String id, List<String> names) {
+    StringBuilder text = new StringBuilder(format + " " + id);
+    names.forEach(name -> text.append(' ').append(name));
+    return TextChecksum.of(text.toString());
   }
 }

@@ -615,32 +615,12 @@ public final class SlotPool implements Closeable {
     }
   }
 
-  /** What an earlier version has counted as trimmed: after a format, the blocks of each slot. */
-  public long formerlyTrimmedBytes() {
-    long blocks = 0;
-    for (int index = 0; index < fileLimit(); index++) {
-      try {
-        if (opener.layer().length(trimmedPath(index)) > 0) {
-          ByteBuffer counts = ByteBuffer.allocate(slotsPerFile * Character.BYTES);
-          try (FileLayer.ExtentFile file = opener.layer().open(trimmedPath(index))) {
-            file.read(counts, Character.BYTES);
-          }
-          blocks += counts.flip().asCharBuffer().chars().asLongStream().sum();
-        }
-      } catch (IOException e) {
-        break; // it is only for an estimate
-      }
-    }
-    return blocks * BLOCK_BYTES;
-  }
 
-  private Path trimmedPath(int index) {
-    return directory.resolve(name(index).replace("extents", "trimmed"));
-  }
 
   /** Asks the file system what the uncounted slots of a file take. Reads no data. */
   public void measure(int index) throws IOException {
-    Files.deleteIfExists(trimmedPath(index)); // an earlier version would go by outdated counts
+    // The count replaces the file in which earlier releases counted trimmed blocks.
+Files.deleteIfExists(directory.resolve(name(index).replace("extents", "trimmed")));
     if (length(index) > 0 && opener.layer().length(path(index)) > 0) {
       try (FileLayer.ExtentFile extents = opener.layer().open(path(index))) {
         written((long) index * slotsPerFile).measure(extents);

@@ -93,7 +93,7 @@ class DiskTest {
   }
 
   private void noteFailedSyncInLedger() throws Exception {
-    String id = Superblock.readOrCreate(directory.resolve("store.json"), false).id();
+    String id = Superblock.read(directory.resolve("store.json")).id();
     ReplicaMetadataStore.Store failed =
         new ReplicaMetadataStore.Store(id, Set.of(), () -> false, false, Wait.UNCOUNTED);
     ReplicaMetadataStore.open(new SystemFiles(), directory.resolve("ledger"), failed, "").close();

@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.SuperblockFile;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
 import io.sandrift.server.store.file.Superblock;
@@ -21,16 +23,16 @@ import org.slf4j.LoggerFactory;
  * data between stores. While the journal exists, this class raises the store's format version, so
  * that releases that don't know the journal refuse the store. Safe for all threads.
  */
-final class StoreLayers implements AutoCloseable {
+final class LayerJournal implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreLayers.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LayerJournal.class);
 
   /** As many as resyncs keep in flight. With fewer, a move gets no share of a busy disk. */
   private static final int COPY_THREADS = 16;
 
   private static final int MAX_WAITING_COPIES = 16 * 1024;
 
-  private final Path superblock;
+  private final SuperblockFile superblock;
   private final Path journalFile;
   private final FileLayer layer;
   private final IndexWriter writer;
@@ -38,13 +40,12 @@ final class StoreLayers implements AutoCloseable {
       IoThreads.pool(
           "store-copy-", COPY_THREADS, COPY_THREADS, new ArrayBlockingQueue<>(MAX_WAITING_COPIES));
   private volatile boolean isFormatRaised;
-  private volatile boolean allowsCompression;
 
   /** Guarded by this. */
   private @Nullable Journal journal;
 
-  StoreLayers(Path directory, FileLayer layer, IndexWriter writer) {
-    this.superblock = directory.resolve("store.json");
+  LayerJournal(Path directory, FileLayer layer, IndexWriter writer, SuperblockFile superblock) {
+    this.superblock = superblock;
     this.journalFile = directory.resolve("journal");
     this.layer = layer;
     this.writer = writer;
@@ -72,37 +73,15 @@ final class StoreLayers implements AutoCloseable {
       journal = Journal.create(layer, journalFile);
     }
     if (!isFormatRaised) {
-      Superblock.setJournal(superblock, true);
+      superblock.require(StoreFeature.LAYERS, StoreFeature.JOURNAL);
       writer.useJournal(journal);
       isFormatRaised = true;
     }
   }
 
-  /** Changes the other half of the format, under the same lock. */
-  synchronized void setLogFormat(boolean hasLog) throws IOException {
-    Superblock.setLog(superblock, hasLog);
-  }
 
-  /** Durably shuts out the versions that know only 64 TiB of slots, under the same lock. */
-  synchronized void setHighSlotsFormat() throws IOException {
-    Superblock.setHighSlots(superblock);
-  }
 
-  /** Durably shuts out the versions that would serve compressed bytes as data. */
-  void setCompressedFormat() throws IOException {
-    if (!allowsCompression) {
-      synchronized (this) {
-        Superblock.setCompressed(superblock, true);
-        allowsCompression = true;
-      }
-    }
-  }
 
-  /** Lets them in again, once the index durably has no compressed unit. */
-  synchronized void clearCompressedFormat() throws IOException {
-    allowsCompression = false;
-    Superblock.setCompressed(superblock, false);
-  }
 
   /** Ends the journal, once the index was synced for the last time. */
   synchronized void lowerFormat() throws IOException, RocksDBException {
@@ -112,7 +91,7 @@ final class StoreLayers implements AutoCloseable {
       } finally {
         journal.close();
       }
-      Superblock.setJournal(superblock, false);
+      superblock.release(StoreFeature.JOURNAL);
     }
   }
 
