@@ -40,6 +40,7 @@ final class UnitDamage {
   private final long mainExtent;
 
   UnitDamage(UnitRecords records, long unit) {
+records.locks().assertHeld(unit);
     this.records = records;
     this.slots = records.slots();
     this.unit = unit;
@@ -188,9 +189,10 @@ final class UnitDamage {
     return flaw != null && BlockChecksum.isWithheld(flaw.sum());
   }
 
-  /** The caller holds the unit's lock exclusively. */
+  
   void repair(@Nullable View view, int offset, ReadableSectors good)
       throws IOException, RocksDBException {
+records.locks().assertExclusive(unit);
     if (view == null) {
       return;
     }

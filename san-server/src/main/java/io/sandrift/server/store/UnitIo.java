@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An event loop must not wait for the index. So it looks a stripe unit up once, under its lock,
  * and keeps using the result, even if that is evicted from the cache meanwhile.
+ *
+ * <p>{@link UnitLocks} and {@link AtOnce} check these rules in the tests.
  */
 final class UnitIo {
 
@@ -131,9 +133,10 @@ final class UnitIo {
     }
   }
 
-  private static void noteStored(@Nullable LoggedWrite record, @Nullable IoStatus status) {
+  private void noteStored(@Nullable LoggedWrite record, @Nullable IoStatus status) {
     if (record != null && status == IoStatus.OK) {
-      record.noteStored();
+      locks.assertExclusive(record.record().unit());
+record.noteStored();
     }
   }
 
@@ -155,7 +158,8 @@ final class UnitIo {
     if (stamp == 0) {
       return null;
     }
-    try {
+    AtOnce.begin();
+try {
       long unit = request.unit();
       long mainExtent = records.knownMainExtent(unit);
       boolean isPlain = records.isKnownPlain(unit);
@@ -165,10 +169,11 @@ final class UnitIo {
       }
       return isRetired
           ? IoStatus.UNAVAILABLE
-          : fetch(dispatcher, mainExtent, map, request.offset(), destination, true);
+          : fetch(dispatcher, unit, mainExtent, map, request.offset(), destination, true);
     } catch (IOException | UncheckedIOException e) {
       return isUnverified(e) ? null : failed(request.unit(), "read", e);
     } finally {
+AtOnce.end();
       lock.unlockRead(stamp);
     }
   }
@@ -187,7 +192,8 @@ final class UnitIo {
     if (stamp == 0) {
       return false;
     }
-    try {
+    AtOnce.begin();
+try {
       long version = lock.tryOptimisticRead();
       long mainExtent = records.knownMainExtent(unit);
       return !isRetired
@@ -205,6 +211,7 @@ final class UnitIo {
       FaultHandler.reportIfBug("A direct read", e);
       return false; // the next read reports an I/O error
     } finally {
+AtOnce.end();
       lock.unlockRead(stamp);
     }
   }
@@ -269,7 +276,7 @@ final class UnitIo {
       for (boolean isFirst = !wasTried, isDecided = reportsDoubts; ; isFirst = false) {
         try {
           IoStatus status =
-              fetch(dispatcher, mainExtent, map, offset, destination.position(start), isFirst);
+              fetch(dispatcher, unit, mainExtent, map, offset, destination.position(start), isFirst);
           if (status != null) {
             return status;
           }
@@ -294,9 +301,7 @@ final class UnitIo {
   /**
    * @param map null for a plain unit
    */
-  private @Nullable IoStatus fetch(
-      IoDispatcher dispatcher,
-      long mainExtent,
+  private @Nullable IoStatus fetch(IoDispatcher dispatcher, long unit, long mainExtent,
       @Nullable ResolvedUnit map,
       int offset,
       ByteBuffer destination,
@@ -315,8 +320,8 @@ final class UnitIo {
     try {
       fetch =
           map == null
-              ? usual.plain.read(mainExtent, offset, destination, mayWait)
-              : usual.layered.read(mainExtent, map, offset, destination, mayWait);
+              ? usual.plain.read(unit, mainExtent, offset, destination, mayWait)
+              : usual.layered.read(unit, mainExtent, map, offset, destination, mayWait);
     } finally {
       if (fetch == ReadResult.WOULD_WAIT) {
         dispatcher.recordMiss(System.nanoTime() - began);
@@ -343,13 +348,15 @@ final class UnitIo {
     if (stamp == 0) {
       return null;
     }
-    try {
+    AtOnce.begin();
+try {
       Paths paths = paths(record != null, request.offset(), request.length());
       IoStatus status =
           isRetired ? IoStatus.UNAVAILABLE : writeIfKnown(dispatcher, paths, request, source);
       noteStored(record, status);
       return status;
     } finally {
+AtOnce.end();
       locks.of(request.unit()).unlockWrite(stamp);
     }
   }
@@ -419,16 +426,17 @@ final class UnitIo {
     return writeLocked(dispatcher, usual, view, unit, offset, source);
   }
 
-  /** Writes a record again, before anything else uses the store. */
-  IoStatus replay(LogRecord record, ByteBuffer data) {
-    return writeLocked(
-        new IoDispatcher(),
-        paths(true, record.offset(), record.length()),
-        record.view(),
-        record.unit(),
-        record.offset(),
-        data);
-  }
+/** Writes a record of the write log again. */
+IoStatus replay(LogRecord record, ByteBuffer data) {
+Paths paths = paths(true, record.offset(), record.length());
+long unit = record.unit();
+long stamp = locks.of(unit).writeLock();
+try {
+return writeLocked(new IoDispatcher(), paths, record.view(), unit, record.offset(), data);
+} finally {
+locks.of(unit).unlockWrite(stamp);
+}
+}
 
   private IoStatus writeLocked(
       IoDispatcher dispatcher, Paths paths, View view, long unit, int offset, ByteBuffer source) {

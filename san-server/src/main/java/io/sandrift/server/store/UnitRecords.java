@@ -155,11 +155,12 @@ final class UnitRecords {
 
   /** The unit's whole slot, or {@link UnitMap#NONE}. */
   long mainExtent(long unit) {
+AtOnce.assertMayWait(unit);
     return mainExtents.get(unit);
   }
 
   boolean hasMainExtent(long unit) {
-    return mainExtents.get(unit) != UnitMap.NONE;
+    return mainExtent(unit) != UnitMap.NONE;
   }
 
   /** False only if memory shows that its main extent isn't compressed. Needs no lock. */
@@ -172,6 +173,7 @@ final class UnitRecords {
   }
 
   boolean isLayered(long unit) {
+AtOnce.assertMayWait(unit);
     return layered.contains(unit);
   }
 
@@ -218,6 +220,7 @@ final class UnitRecords {
 
   /** Makes a unit that had nothing a plain one. */
   void addMainExtent(long unit, long mainExtent) throws RocksDBException {
+locks.assertExclusive(unit);
     store.index().put(summary.id(), unit, mainExtent);
     mainExtents.put(unit, mainExtent);
     // A unit that has lost its last record is plain once its page is loaded again.
@@ -232,6 +235,7 @@ final class UnitRecords {
    */
   void replaceMainExtent(long unit, long mainExtent, @Nullable FramesRecord frames)
       throws RocksDBException {
+locks.assertExclusive(unit);
     long old = mainExtent(unit);
     FramesRecord oldFrames = slots.compressed().recordOf(old);
     // First, since no flush may succeed while a failed entry could still turn up in the index.
@@ -272,6 +276,7 @@ final class UnitRecords {
       List<Integer> released,
       @Nullable ResolvedUnit writer)
       throws IOException, RocksDBException {
+locks.assertExclusive(unit);
     store.layers().raiseFormat();
     long synced = generations.synced();
     boolean onlyGrows = writer != null && newMainExtent == UnitMap.NONE && released.isEmpty();
@@ -295,6 +300,7 @@ final class UnitRecords {
 
   /** For a unit that is whole in its main extent as layer (0, 0), and has no other. */
   void makePlain(long unit) throws RocksDBException {
+locks.assertExclusive(unit);
     index.write(
         unit, List.of(Layer.plain(grains())), UnitMap.NONE, List.of(), generations.synced());
     forgetLayers(unit);
@@ -302,6 +308,7 @@ final class UnitRecords {
 
   /** Frees all that a unit has. */
   void erase(long unit) throws RocksDBException {
+locks.assertExclusive(unit);
     if (!isAllocated(unit)) {
       return;
     }

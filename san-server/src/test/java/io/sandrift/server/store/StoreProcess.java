@@ -17,7 +17,8 @@ final class StoreProcess {
   static void run(Class<?> main, Path output, String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx32m");
+    command.add("-ea:io.sandrift...");
+command.add("-Xmx32m");
     command.add("-XX:+UseSerialGC");
     command.add("-XX:TieredStopAtLevel=1");
     command.add("-XX:+ExitOnOutOfMemoryError");
