@@ -107,7 +107,7 @@ public final class ClassArchive {
                 "-XX:C1MaxInlineLevel=2",
                 "-XX:CompileThresholdScaling=2",
                 "-XX:+UseSerialGC",
-"-ea:io.sandrift...",
+                "-ea:io.sandrift...",
                 // The rest is as in the launcher.
                 "-Dio.netty.jfr.enabled=false",
                 "-Dio.netty.leakDetection.level=disabled",

@@ -1,6 +1,5 @@
 package io.sandrift.acceptance.powercuts;
 
-import io.sandrift.server.store.file.StoreFeature;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +10,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.file.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,7 +59,9 @@ class WriteLogIT {
       for (Path store : damaged) {
         await()
             .atMost(SOON)
-            .until(() -> Superblock.read(store.resolve("store.json")).requires(StoreFeature.WRITE_LOG));
+            .until(
+                () ->
+                    Superblock.read(store.resolve("store.json")).requires(StoreFeature.WRITE_LOG));
       }
       cluster.awaitWhole("v");
 

@@ -3,7 +3,7 @@ package io.sandrift.server.disks;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.ledger.PartitionMetadata;
+import io.sandrift.server.replication.ledger.ReplicaMetadata;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread; blocks.
  */
 final class OrphanedCopyRepair {
-  private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;
+  private static final int GRAIN_BYTES = ReplicaMetadata.GRAIN_BYTES;
 
   private final Location location;
   private final Disk oldDisk;

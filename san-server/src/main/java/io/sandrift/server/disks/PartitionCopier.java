@@ -2,7 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.ledger.PartitionMetadata;
+import io.sandrift.server.replication.ledger.ReplicaMetadata;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.file.StoreException;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * that hosts write meanwhile, so that they can be copied again. Used by one thread; blocks.
  */
 final class PartitionCopier implements AutoCloseable {
-  private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;
+  private static final int GRAIN_BYTES = ReplicaMetadata.GRAIN_BYTES;
   private static final long TIMEOUT_SECONDS = 60;
 
   /** One read at a time would get next to nothing of a disk with a long queue. */
@@ -197,14 +197,13 @@ final class PartitionCopier implements AutoCloseable {
    */
   void copyLedgers() throws StoreException {
     for (Map.Entry<Integer, Location> target : targets.entrySet()) {
-      PartitionMetadata from = source.ledger().partition(target.getKey());
-      PartitionMetadata to = target.getValue().ledger().partition(target.getKey());
+      ReplicaMetadata from = source.ledger().partition(target.getKey());
+      ReplicaMetadata to = target.getValue().ledger().partition(target.getKey());
       require(target.getValue().disk().call(() -> copyLedger(from, to)));
     }
   }
 
-  private static IoStatus copyLedger(PartitionMetadata from, PartitionMetadata to)
-      throws Exception {
+  private static IoStatus copyLedger(ReplicaMetadata from, ReplicaMetadata to) throws Exception {
     GrainSet marks = from.marks();
     if (!marks.isEmpty()) {
       marks.forEachRun((first, end) -> to.mark(first, end - first));

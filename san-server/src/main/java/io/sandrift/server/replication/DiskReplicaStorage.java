@@ -1,6 +1,6 @@
 package io.sandrift.server.replication;
 
-import static io.sandrift.server.replication.ledger.PartitionMetadata.GRAIN_BYTES;
+import static io.sandrift.server.replication.ledger.ReplicaMetadata.GRAIN_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -12,8 +12,8 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.block.Stage;
-import io.sandrift.server.replication.ledger.PartitionMetadata;
-import io.sandrift.server.replication.ledger.PartitionMetadata.Writer;
+import io.sandrift.server.replication.ledger.ReplicaMetadata;
+import io.sandrift.server.replication.ledger.ReplicaMetadata.Writer;
 import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.Digest;
 import io.sandrift.server.replication.protocol.GrainSet;
@@ -53,7 +53,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
   private final SnapshotGate views;
   private final StripeLayout layout;
   private final int partition;
-  private final PartitionMetadata ledger;
+  private final ReplicaMetadata ledger;
   private final ReplicaLoop loop;
   private final BooleanSupplier isHeldBack;
   private final BooleanSupplier isInSync;

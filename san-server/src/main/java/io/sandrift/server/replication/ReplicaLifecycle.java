@@ -6,7 +6,7 @@ import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageMetadata;
-import io.sandrift.server.replication.ledger.PartitionMetadata;
+import io.sandrift.server.replication.ledger.ReplicaMetadata;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.PrimaryRole;
@@ -326,7 +326,7 @@ final class ReplicaLifecycle {
    * stays dirty meanwhile.
    */
   private void grow(PartitionState grown, LineageStorage store) {
-    PartitionMetadata ledger = store.ledger().partition(number);
+    ReplicaMetadata ledger = store.ledger().partition(number);
     isBusy = true;
 
     Runnable change =
@@ -415,7 +415,7 @@ final class ReplicaLifecycle {
   private static Map<ServerId, Long> bytesOf(Map<ServerId, Integer> grains) {
     Map<ServerId, Long> bytes = new HashMap<>();
     grains.forEach(
-        (server, count) -> bytes.put(server, (long) count * PartitionMetadata.GRAIN_BYTES));
+        (server, count) -> bytes.put(server, (long) count * ReplicaMetadata.GRAIN_BYTES));
     return Map.copyOf(bytes);
   }
 

@@ -9,7 +9,7 @@ import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.ledger.PartitionMetadata;
+import io.sandrift.server.replication.ledger.ReplicaMetadata;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.Message;
@@ -266,7 +266,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void resyncAdvanced(int grains) {
-    resyncs.advanced((long) grains * PartitionMetadata.GRAIN_BYTES);
+    resyncs.advanced((long) grains * ReplicaMetadata.GRAIN_BYTES);
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.sandrift.server.store;
 
 /**
- * Checks that I/O which an event loop attempts at once looks nothing up in a way that could wait for
- * the index. Such a lookup is nearly always answered from memory, so it would otherwise go unnoticed
- * until a slow disk stalls a loop. It does nothing unless assertions are enabled.
+ * Checks that I/O which an event loop attempts at once looks nothing up in a way that could wait
+ * for the index. Such a lookup is nearly always answered from memory, so it would otherwise go
+ * unnoticed until a slow disk stalls a loop. It does nothing unless assertions are enabled.
  */
 final class AtOnce {
 
@@ -26,6 +26,7 @@ final class AtOnce {
   }
 
   static void assertMayWait(long unit) {
-    assert !IS_AT_ONCE.get() : "unit " + unit + " is looked up where nothing may wait for the index";
+    assert !IS_AT_ONCE.get()
+        : "unit " + unit + " is looked up where nothing may wait for the index";
   }
 }

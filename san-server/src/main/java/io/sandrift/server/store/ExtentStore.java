@@ -1,7 +1,5 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.file.SuperblockFile;
-import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.IoStatus;
@@ -13,6 +11,8 @@ import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileSystemProbe;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.file.StoreFeature;
+import io.sandrift.server.store.file.SuperblockFile;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
@@ -63,7 +63,7 @@ public final class ExtentStore implements AutoCloseable {
   private final StoreOptions options;
   private final FileLayer layer;
   private final DirectoryLock lock;
-private final SuperblockFile superblock;
+  private final SuperblockFile superblock;
   private final ExtentIndex index;
   private final RunRecord run;
   private final boolean hasLostPower;
@@ -123,7 +123,9 @@ private final SuperblockFile superblock;
       Path directory,
       StoreOptions options,
       FileLayer layer,
-      DirectoryLock lock, SuperblockFile superblock, ExtentIndex index,
+      DirectoryLock lock,
+      SuperblockFile superblock,
+      ExtentIndex index,
       RunRecord run,
       boolean hasLostPower) {
     this.directory = directory;
@@ -131,7 +133,8 @@ private final SuperblockFile superblock;
     this.dispatcher = new IoDispatcher(options.isIsolated());
     this.inline = new InlineIo(options.isIsolated());
     this.layer = layer;
-    this.lock = lock; this.superblock = superblock;
+    this.lock = lock;
+    this.superblock = superblock;
     this.index = index;
     this.layers = new LayerJournal(directory, layer, index.writer(), superblock);
     this.run = run;
@@ -360,9 +363,11 @@ private final SuperblockFile superblock;
   }
 
   /** The unique id that the store got when it was made. */
-public String id() { return superblock.contents().id(); }
+  public String id() {
+    return superblock.contents().id();
+  }
 
-/** Whether earlier runs have lost writes. */
+  /** Whether earlier runs have lost writes. */
   public RunRecord run() {
     return run;
   }
@@ -505,9 +510,11 @@ public String id() { return superblock.contents().id(); }
     return layers;
   }
 
-  SuperblockFile superblock() { return superblock; }
+  SuperblockFile superblock() {
+    return superblock;
+  }
 
-StoreSpace space() {
+  StoreSpace space() {
     return space;
   }
 

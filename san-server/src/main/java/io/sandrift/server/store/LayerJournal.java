@@ -1,10 +1,9 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.file.SuperblockFile;
-import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
-import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.file.StoreFeature;
+import io.sandrift.server.store.file.SuperblockFile;
 import io.sandrift.server.store.index.IndexWriter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,10 +77,6 @@ final class LayerJournal implements AutoCloseable {
       isFormatRaised = true;
     }
   }
-
-
-
-
 
   /** Ends the journal, once the index was synced for the last time. */
   synchronized void lowerFormat() throws IOException, RocksDBException {

@@ -27,9 +27,15 @@ final class LayeredIo {
   }
 
   /** One read for each run of blocks in the same slot. */
-  ReadResult read(long unit, long mainExtent, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait)
+  ReadResult read(
+      long unit,
+      long mainExtent,
+      ResolvedUnit map,
+      int offset,
+      ByteBuffer destination,
+      boolean mayWait)
       throws IOException {
-records.locks().assertHeld(unit);
+    records.locks().assertHeld(unit);
     int end = offset + destination.remaining();
     ReadResult all = ReadResult.ZEROS;
     for (int at = offset; at < end && all != ReadResult.WOULD_WAIT; ) {
@@ -71,7 +77,7 @@ records.locks().assertHeld(unit);
 
   void write(long unit, long mainExtent, ResolvedUnit map, int offset, ByteBuffer source, long now)
       throws IOException, RocksDBException {
-records.locks().assertExclusive(unit);
+    records.locks().assertExclusive(unit);
     int end = offset + source.remaining();
     try (UnitEdit edit = new UnitEdit(records, slots, unit, mainExtent, map.open())) {
       for (int at = offset; at < end; ) {
@@ -86,7 +92,7 @@ records.locks().assertExclusive(unit);
   }
 
   void zero(long unit, View view, int offset, int length) throws IOException, RocksDBException {
-records.locks().assertExclusive(unit);
+    records.locks().assertExclusive(unit);
     ResolvedUnit map = records.resolve(unit, view, true);
     long mainExtent = records.mainExtent(unit);
     int end = offset + length;

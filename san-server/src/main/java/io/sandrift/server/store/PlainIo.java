@@ -26,7 +26,7 @@ final class PlainIo {
 
   ReadResult read(long unit, long mainExtent, int offset, ByteBuffer destination, boolean mayWait)
       throws IOException {
-records.locks().assertHeld(unit);
+    records.locks().assertHeld(unit);
     int slot = mainExtent == UnitMap.NONE ? Patch.NO_SLOT : Patch.MAIN;
     return slots.read(mainExtent, slot, offset, destination, mayWait);
   }
@@ -39,7 +39,7 @@ records.locks().assertHeld(unit);
   /** For a caller that knows the unit's main extent, or that it has {@link UnitMap#NONE}. */
   void write(long unit, long known, int offset, ByteBuffer source, long now)
       throws IOException, RocksDBException {
-records.locks().assertExclusive(unit);
+    records.locks().assertExclusive(unit);
     if (known != UnitMap.NONE) {
       slots.write(known, Patch.MAIN, offset, source, now);
       return;
@@ -56,7 +56,7 @@ records.locks().assertExclusive(unit);
   }
 
   void zero(long unit, int offset, int length) throws IOException, RocksDBException {
-records.locks().assertExclusive(unit);
+    records.locks().assertExclusive(unit);
     if (length == records.unitBytes()) {
       records.erase(unit);
     } else if (records.hasMainExtent(unit)

@@ -102,7 +102,7 @@ final class SpaceCounter {
       isUnchanged &= its.slotBytes() == space(volume).slotBytes();
       long slotBytes = Math.max(its.slotBytes(), space(volume).slotBytes());
       // Never more than the last count: a disk that seemed fuller could have its trash purged.
-space(volume).estimate((double) its.writtenBytes() / Math.max(1, slotBytes));
+      space(volume).estimate((double) its.writtenBytes() / Math.max(1, slotBytes));
     }
     // Slots that have changed after an orderly end show that another version has run.
     boolean isOutdated = store.hasLostPower() || (found == Trusted.BITS_AND_SUMS && !isUnchanged);
@@ -127,7 +127,6 @@ space(volume).estimate((double) its.writtenBytes() / Math.max(1, slotBytes));
       thread.start();
     }
   }
-
 
   private long slotBytes() {
     return volumes.get().stream().mapToLong(volume -> space(volume).slotBytes()).sum();

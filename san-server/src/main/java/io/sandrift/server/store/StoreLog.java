@@ -1,6 +1,5 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
@@ -8,6 +7,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.log.CheckpointStalls;
 import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
@@ -192,7 +192,11 @@ public final class StoreLog {
 
   private void setFormat(boolean hasLog) throws IOException {
     isFormatRaised = true; // a change that fails may have been made
-    if (hasLog) { store.superblock().require(StoreFeature.WRITE_LOG); } else { store.superblock().release(StoreFeature.WRITE_LOG, StoreFeature.FIRST_WRITE_LOG); }
+    if (hasLog) {
+      store.superblock().require(StoreFeature.WRITE_LOG);
+    } else {
+      store.superblock().release(StoreFeature.WRITE_LOG, StoreFeature.FIRST_WRITE_LOG);
+    }
     isFormatRaised = hasLog;
   }
 

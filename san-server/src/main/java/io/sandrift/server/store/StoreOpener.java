@@ -1,14 +1,14 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.file.SuperblockFile;
-import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.file.SuperblockFile;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
@@ -112,9 +112,9 @@ public final class StoreOpener {
     ExtentIndex index = null;
     try {
       Path path = directory.resolve("store.json");
-SuperblockFile existing = Files.exists(path) ? SuperblockFile.open(path) : null;
-Superblock found = existing == null ? null : existing.contents();
-boolean hasIndex = checkParts(found != null);
+      SuperblockFile existing = Files.exists(path) ? SuperblockFile.open(path) : null;
+      Superblock found = existing == null ? null : existing.contents();
+      boolean hasIndex = checkParts(found != null);
       index =
           new ExtentIndex(
               new IndexDatabase(
@@ -125,13 +125,14 @@ boolean hasIndex = checkParts(found != null);
         dropCachedPages();
       }
       Map<VolumeId, Long> generations = hasIndex ? load(index) : Map.of();
-      boolean hasJournal =
-          found != null && found.requires(StoreFeature.JOURNAL);
+      boolean hasJournal = found != null && found.requires(StoreFeature.JOURNAL);
       List<ByteBuffer> journal = hasJournal && !hasLostPower ? readJournal() : List.of();
 
       index.begin();
       SuperblockFile superblock = existing != null ? existing : SuperblockFile.create(path);
-boolean hasLog = superblock.contents().requires(StoreFeature.WRITE_LOG) || superblock.contents().requires(StoreFeature.FIRST_WRITE_LOG);
+      boolean hasLog =
+          superblock.contents().requires(StoreFeature.WRITE_LOG)
+              || superblock.contents().requires(StoreFeature.FIRST_WRITE_LOG);
       try {
         index.keepSummary();
         if (hasJournal) {
@@ -180,7 +181,8 @@ boolean hasLog = superblock.contents().requires(StoreFeature.WRITE_LOG) || super
     return hasIndex;
   }
 
-  private boolean hasLostPower(RunRecord run, FailedSyncSource ledger, @Nullable Superblock superblock)
+  private boolean hasLostPower(
+      RunRecord run, FailedSyncSource ledger, @Nullable Superblock superblock)
       throws StoreException {
     try {
       run.collectEarlierErrors();
@@ -189,8 +191,7 @@ boolean hasLog = superblock.contents().requires(StoreFeature.WRITE_LOG) || super
     }
     boolean isFailureNoted;
     try {
-      isFailureNoted =
-          superblock != null && ledger.hasNotedFailedSync(superblock.id());
+      isFailureNoted = superblock != null && ledger.hasNotedFailedSync(superblock.id());
     } catch (IOException e) {
       throw unreadable(directory.resolve("ledger"), e);
     }

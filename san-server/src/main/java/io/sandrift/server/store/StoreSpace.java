@@ -1,10 +1,10 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.file.SuperblockFile;
-import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.StoreFeature;
+import io.sandrift.server.store.file.SuperblockFile;
 import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +38,6 @@ final class StoreSpace {
 
   /** By so much a {@link SpaceClaim#LOAN} may exceed the configured capacity. */
   private static final int MAX_LOAN_BYTES = 64 << 20;
-
 
   private final SuperblockFile superblock;
   private volatile boolean areHighSlotsAllowed;

@@ -40,7 +40,7 @@ final class UnitDamage {
   private final long mainExtent;
 
   UnitDamage(UnitRecords records, long unit) {
-records.locks().assertHeld(unit);
+    records.locks().assertHeld(unit);
     this.records = records;
     this.slots = records.slots();
     this.unit = unit;
@@ -189,10 +189,9 @@ records.locks().assertHeld(unit);
     return flaw != null && BlockChecksum.isWithheld(flaw.sum());
   }
 
-  
   void repair(@Nullable View view, int offset, ReadableSectors good)
       throws IOException, RocksDBException {
-records.locks().assertExclusive(unit);
+    records.locks().assertExclusive(unit);
     if (view == null) {
       return;
     }

@@ -49,7 +49,7 @@ final class UnitEdit implements AutoCloseable {
 
   /** For a caller that knows the unit's main extent. Such an edit reads nothing of the index. */
   UnitEdit(UnitRecords records, VolumeSlots slots, long unit, long mainExtent, List<Layer> layers) {
-records.locks().assertExclusive(unit);
+    records.locks().assertExclusive(unit);
     this.mainExtent = mainExtent;
     this.records = records;
     this.slots = slots;

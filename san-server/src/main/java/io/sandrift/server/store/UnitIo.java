@@ -136,7 +136,7 @@ final class UnitIo {
   private void noteStored(@Nullable LoggedWrite record, @Nullable IoStatus status) {
     if (record != null && status == IoStatus.OK) {
       locks.assertExclusive(record.record().unit());
-record.noteStored();
+      record.noteStored();
     }
   }
 
@@ -159,7 +159,7 @@ record.noteStored();
       return null;
     }
     AtOnce.begin();
-try {
+    try {
       long unit = request.unit();
       long mainExtent = records.knownMainExtent(unit);
       boolean isPlain = records.isKnownPlain(unit);
@@ -173,7 +173,7 @@ try {
     } catch (IOException | UncheckedIOException e) {
       return isUnverified(e) ? null : failed(request.unit(), "read", e);
     } finally {
-AtOnce.end();
+      AtOnce.end();
       lock.unlockRead(stamp);
     }
   }
@@ -193,7 +193,7 @@ AtOnce.end();
       return false;
     }
     AtOnce.begin();
-try {
+    try {
       long version = lock.tryOptimisticRead();
       long mainExtent = records.knownMainExtent(unit);
       return !isRetired
@@ -211,7 +211,7 @@ try {
       FaultHandler.reportIfBug("A direct read", e);
       return false; // the next read reports an I/O error
     } finally {
-AtOnce.end();
+      AtOnce.end();
       lock.unlockRead(stamp);
     }
   }
@@ -276,7 +276,8 @@ AtOnce.end();
       for (boolean isFirst = !wasTried, isDecided = reportsDoubts; ; isFirst = false) {
         try {
           IoStatus status =
-              fetch(dispatcher, unit, mainExtent, map, offset, destination.position(start), isFirst);
+              fetch(
+                  dispatcher, unit, mainExtent, map, offset, destination.position(start), isFirst);
           if (status != null) {
             return status;
           }
@@ -301,7 +302,10 @@ AtOnce.end();
   /**
    * @param map null for a plain unit
    */
-  private @Nullable IoStatus fetch(IoDispatcher dispatcher, long unit, long mainExtent,
+  private @Nullable IoStatus fetch(
+      IoDispatcher dispatcher,
+      long unit,
+      long mainExtent,
       @Nullable ResolvedUnit map,
       int offset,
       ByteBuffer destination,
@@ -349,14 +353,14 @@ AtOnce.end();
       return null;
     }
     AtOnce.begin();
-try {
+    try {
       Paths paths = paths(record != null, request.offset(), request.length());
       IoStatus status =
           isRetired ? IoStatus.UNAVAILABLE : writeIfKnown(dispatcher, paths, request, source);
       noteStored(record, status);
       return status;
     } finally {
-AtOnce.end();
+      AtOnce.end();
       locks.of(request.unit()).unlockWrite(stamp);
     }
   }
@@ -426,17 +430,17 @@ AtOnce.end();
     return writeLocked(dispatcher, usual, view, unit, offset, source);
   }
 
-/** Writes a record of the write log again. */
-IoStatus replay(LogRecord record, ByteBuffer data) {
-Paths paths = paths(true, record.offset(), record.length());
-long unit = record.unit();
-long stamp = locks.of(unit).writeLock();
-try {
-return writeLocked(new IoDispatcher(), paths, record.view(), unit, record.offset(), data);
-} finally {
-locks.of(unit).unlockWrite(stamp);
-}
-}
+  /** Writes a record of the write log again. */
+  IoStatus replay(LogRecord record, ByteBuffer data) {
+    Paths paths = paths(true, record.offset(), record.length());
+    long unit = record.unit();
+    long stamp = locks.of(unit).writeLock();
+    try {
+      return writeLocked(new IoDispatcher(), paths, record.view(), unit, record.offset(), data);
+    } finally {
+      locks.of(unit).unlockWrite(stamp);
+    }
+  }
 
   private IoStatus writeLocked(
       IoDispatcher dispatcher, Paths paths, View view, long unit, int offset, ByteBuffer source) {

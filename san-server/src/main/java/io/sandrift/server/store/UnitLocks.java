@@ -27,14 +27,15 @@ final class UnitLocks {
   }
 
   void assertHeld(long unit) {
-assert of(unit).isWriteLocked() || of(unit).isReadLocked() : "unit " + unit + " is read without its lock";
-}
+    assert of(unit).isWriteLocked() || of(unit).isReadLocked()
+        : "unit " + unit + " is read without its lock";
+  }
 
-void assertExclusive(long unit) {
-assert of(unit).isWriteLocked() : "unit " + unit + " is changed without its exclusive lock";
-}
+  void assertExclusive(long unit) {
+    assert of(unit).isWriteLocked() : "unit " + unit + " is changed without its exclusive lock";
+  }
 
-/** Returns once all who hold a lock now have released it. */
+  /** Returns once all who hold a lock now have released it. */
   void awaitHolders() {
     for (StampedLock lock : locks) {
       lock.unlockWrite(lock.writeLock());

@@ -34,7 +34,7 @@ final class UnitReader implements AutoCloseable {
    * @param end the offset in the unit from which on nothing is wanted
    */
   UnitReader(UnitRecords records, long unit, ReadSource source, int end) {
-records.locks().assertHeld(unit);
+    records.locks().assertHeld(unit);
     this.records = records;
     this.unit = unit;
     this.source = source;

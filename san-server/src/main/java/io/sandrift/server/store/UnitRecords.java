@@ -155,7 +155,7 @@ final class UnitRecords {
 
   /** The unit's whole slot, or {@link UnitMap#NONE}. */
   long mainExtent(long unit) {
-AtOnce.assertMayWait(unit);
+    AtOnce.assertMayWait(unit);
     return mainExtents.get(unit);
   }
 
@@ -173,7 +173,7 @@ AtOnce.assertMayWait(unit);
   }
 
   boolean isLayered(long unit) {
-AtOnce.assertMayWait(unit);
+    AtOnce.assertMayWait(unit);
     return layered.contains(unit);
   }
 
@@ -220,7 +220,7 @@ AtOnce.assertMayWait(unit);
 
   /** Makes a unit that had nothing a plain one. */
   void addMainExtent(long unit, long mainExtent) throws RocksDBException {
-locks.assertExclusive(unit);
+    locks.assertExclusive(unit);
     store.index().put(summary.id(), unit, mainExtent);
     mainExtents.put(unit, mainExtent);
     // A unit that has lost its last record is plain once its page is loaded again.
@@ -235,7 +235,7 @@ locks.assertExclusive(unit);
    */
   void replaceMainExtent(long unit, long mainExtent, @Nullable FramesRecord frames)
       throws RocksDBException {
-locks.assertExclusive(unit);
+    locks.assertExclusive(unit);
     long old = mainExtent(unit);
     FramesRecord oldFrames = slots.compressed().recordOf(old);
     // First, since no flush may succeed while a failed entry could still turn up in the index.
@@ -276,7 +276,7 @@ locks.assertExclusive(unit);
       List<Integer> released,
       @Nullable ResolvedUnit writer)
       throws IOException, RocksDBException {
-locks.assertExclusive(unit);
+    locks.assertExclusive(unit);
     store.layers().raiseFormat();
     long synced = generations.synced();
     boolean onlyGrows = writer != null && newMainExtent == UnitMap.NONE && released.isEmpty();
@@ -300,7 +300,7 @@ locks.assertExclusive(unit);
 
   /** For a unit that is whole in its main extent as layer (0, 0), and has no other. */
   void makePlain(long unit) throws RocksDBException {
-locks.assertExclusive(unit);
+    locks.assertExclusive(unit);
     index.write(
         unit, List.of(Layer.plain(grains())), UnitMap.NONE, List.of(), generations.synced());
     forgetLayers(unit);
@@ -308,7 +308,7 @@ locks.assertExclusive(unit);
 
   /** Frees all that a unit has. */
   void erase(long unit) throws RocksDBException {
-locks.assertExclusive(unit);
+    locks.assertExclusive(unit);
     if (!isAllocated(unit)) {
       return;
     }

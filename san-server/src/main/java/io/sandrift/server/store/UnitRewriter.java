@@ -1,10 +1,10 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.compression.Scratch;
 import io.sandrift.server.store.compression.UnitFrames;
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.index.FramesRecord;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.server.store.index.UnitMap;

@@ -2,7 +2,6 @@ package io.sandrift.server.store;
 
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.block.BlockRequest.Operation;

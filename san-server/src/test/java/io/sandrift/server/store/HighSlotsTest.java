@@ -1,9 +1,9 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.file.StoreFeature;
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.slot.SlotPool;
@@ -61,12 +61,11 @@ class HighSlotsTest {
 
     disk(LARGEST).write(1, 0, filled(BLOCK, 2));
     assertThat(superblock().format()).isEqualTo(10);
-    
 
     store.superblock().require(StoreFeature.WRITE_LOG);
     store.layers().raiseFormat();
     assertThat(superblock().format()).isEqualTo(18);
-    
+
     store.superblock().release(StoreFeature.WRITE_LOG);
     store.close();
     assertThat(superblock().format()).isEqualTo(11);

@@ -18,7 +18,7 @@ final class StoreProcess {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-ea:io.sandrift...");
-command.add("-Xmx32m");
+    command.add("-Xmx32m");
     command.add("-XX:+UseSerialGC");
     command.add("-XX:TieredStopAtLevel=1");
     command.add("-XX:+ExitOnOutOfMemoryError");

@@ -16,7 +16,6 @@ import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.server.store.file.Superblock;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.files.DurableFiles;

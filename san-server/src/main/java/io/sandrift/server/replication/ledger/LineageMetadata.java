@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * Holds the replica metadata of one lineage (a volume with its snapshots and clones) on one disk.
- * These are its clean flag, which says whether all writes are synced, and a {@link
- * PartitionMetadata} for each partition, created on demand. Thread-safe.
+ * These are its clean flag, which says whether all writes are synced, and a {@link ReplicaMetadata}
+ * for each partition, created on demand. Thread-safe.
  */
 public final class LineageMetadata {
 
@@ -48,7 +48,7 @@ public final class LineageMetadata {
    * The same object until the volume is {@linkplain ReplicaMetadataStore#pack packed}. Never waits
    * for the disk.
    */
-  public PartitionMetadata partition(int number) {
+  public ReplicaMetadata partition(int number) {
     return stored(Objects.checkIndex(number, count));
   }
 

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * and each volume's clean flag. After a crash, they show which replicas may lack writes, and which
  * grains must be resynced.
  *
- * <p>Any thread may call it except the ledger's own: a callback given to a {@link
- * PartitionMetadata} must not call a blocking method here.
+ * <p>Any thread may call it except the ledger's own: a callback given to a {@link ReplicaMetadata}
+ * must not call a blocking method here.
  */
 public final class ReplicaMetadataStore implements AutoCloseable {
 
@@ -163,7 +163,7 @@ public final class ReplicaMetadataStore implements AutoCloseable {
                 grains.first(),
                 grains.count(),
                 (first, count) -> false,
-                PartitionMetadata.Writer.LOGGED);
+                ReplicaMetadata.Writer.LOGGED);
       }
 
       @Override

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.replication.ledger.PartitionMetadata.Writer;
+import io.sandrift.server.replication.ledger.ReplicaMetadata.Writer;
 import io.sandrift.server.replication.protocol.GrainSet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class ResyncBitmap implements TableChange {
     return budget.grainsSoFar();
   }
 
-  boolean mark(int first, int count, PartitionMetadata.Allocation allocation, Writer writer) {
+  boolean mark(int first, int count, ReplicaMetadata.Allocation allocation, Writer writer) {
     Objects.checkFromIndexSize(first, count, Integer.MAX_VALUE);
     boolean isWritable = true;
     int grain = first;
@@ -235,7 +235,7 @@ final class ResyncBitmap implements TableChange {
    * @param waits whether this write waits for its marks; if not, it goes to the log
    */
   private synchronized boolean markWidely(
-      int number, int first, int last, PartitionMetadata.Allocation allocation, boolean waits) {
+      int number, int first, int last, ReplicaMetadata.Allocation allocation, boolean waits) {
     if (isRetired) {
       return false;
     }
@@ -264,7 +264,7 @@ final class ResyncBitmap implements TableChange {
   }
 
   /** One first write has to wait for its mark. The same commit spares its neighbours that wait. */
-  private void markEmptyRegionsAround(int number, PartitionMetadata.Allocation allocation) {
+  private void markEmptyRegionsAround(int number, ReplicaMetadata.Allocation allocation) {
     // The partition's end isn't known here. The group reaches at most twice as far.
     int width = Math.min(WIDEST, Integer.highestOneBit(2 * number + 1));
     int from = number - number % width;

@@ -130,7 +130,7 @@ final class ResyncBitmapSegment {
   }
 
   /** Marks the regions without data until the next drop; returns whether it has to be saved. */
-  boolean markEmptyRegions(PartitionMetadata.Allocation allocation, ResyncMarkBudget budget) {
+  boolean markEmptyRegions(ReplicaMetadata.Allocation allocation, ResyncMarkBudget budget) {
     if (hasEmptyRegions()) {
       return false;
     }

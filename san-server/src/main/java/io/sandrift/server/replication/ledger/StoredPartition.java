@@ -5,12 +5,12 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * Implements the durable metadata of one replica ({@link PartitionMetadata}) from three parts: the
+ * Implements the durable metadata of one replica ({@link ReplicaMetadata}) from three parts: the
  * replica's record, which says how recent its data are, its resync bitmap, and its volume's clean
  * flag, which says whether all writes are synced. Each is saved separately.
  */
 record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag flag)
-    implements PartitionMetadata {
+    implements ReplicaMetadata {
 
   @Override
   public ReplicaRecord record() {

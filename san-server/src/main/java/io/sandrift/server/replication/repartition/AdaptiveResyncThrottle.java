@@ -2,7 +2,7 @@ package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.ResyncThrottle;
-import io.sandrift.server.replication.ledger.PartitionMetadata;
+import io.sandrift.server.replication.ledger.ReplicaMetadata;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.repartition.Move;
 import java.time.InstantSource;
@@ -113,7 +113,7 @@ final class AdaptiveResyncThrottle implements ResyncThrottle {
     lastSent.put(to, now);
     CopyRateControl control = controlOf(resync);
     control.limit(limit);
-    long wait = control.dueOfSeveral(isCounted ? 0 : PartitionMetadata.GRAIN_BYTES);
+    long wait = control.dueOfSeveral(isCounted ? 0 : ReplicaMetadata.GRAIN_BYTES);
     movedPerSecond = control.measured();
     isCounted = wait > 0;
     if (wait > 0) {
@@ -142,7 +142,7 @@ final class AdaptiveResyncThrottle implements ResyncThrottle {
       return repairs.dueOfSeveral(bytes);
     }
     // The next copy waits for the further grains and layers of this one.
-    controlOf(resync).dueOfSeveral(Math.max(0, bytes - PartitionMetadata.GRAIN_BYTES));
+    controlOf(resync).dueOfSeveral(Math.max(0, bytes - ReplicaMetadata.GRAIN_BYTES));
     return 0;
   }
 

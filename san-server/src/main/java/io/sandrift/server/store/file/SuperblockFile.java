@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The {@code store.json} of an open store. It is read once, and each change of the required features
- * is durable when its call returns. Safe for all threads.
+ * The {@code store.json} of an open store. It is read once, and each change of the required
+ * features is durable when its call returns. Safe for all threads.
  */
 public final class SuperblockFile {
 

@@ -615,12 +615,10 @@ public final class SlotPool implements Closeable {
     }
   }
 
-
-
   /** Asks the file system what the uncounted slots of a file take. Reads no data. */
   public void measure(int index) throws IOException {
     // The count replaces the file in which earlier releases counted trimmed blocks.
-Files.deleteIfExists(directory.resolve(name(index).replace("extents", "trimmed")));
+    Files.deleteIfExists(directory.resolve(name(index).replace("extents", "trimmed")));
     if (length(index) > 0 && opener.layer().length(path(index)) > 0) {
       try (FileLayer.ExtentFile extents = opener.layer().open(path(index))) {
         written((long) index * slotsPerFile).measure(extents);

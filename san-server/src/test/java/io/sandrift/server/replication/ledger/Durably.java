@@ -11,20 +11,20 @@ final class Durably {
 
   private Durably() {}
 
-  static CompletableFuture<Boolean> saving(PartitionMetadata partition, ReplicaRecord record) {
+  static CompletableFuture<Boolean> saving(ReplicaMetadata partition, ReplicaRecord record) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     partition.save(record, () -> done.complete(true));
     return done.orTimeout(30, TimeUnit.SECONDS);
   }
 
-  static CompletableFuture<Boolean> marking(PartitionMetadata partition, int first, int count) {
+  static CompletableFuture<Boolean> marking(ReplicaMetadata partition, int first, int count) {
     return marking(partition, first, count, (grain, length) -> false);
   }
 
   static CompletableFuture<Boolean> marking(
-      PartitionMetadata partition, int first, int count, PartitionMetadata.Allocation allocation) {
+      ReplicaMetadata partition, int first, int count, ReplicaMetadata.Allocation allocation) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    if (partition.mark(first, count, allocation, PartitionMetadata.Writer.UNLOGGED)) {
+    if (partition.mark(first, count, allocation, ReplicaMetadata.Writer.UNLOGGED)) {
       done.complete(true);
     } else {
       partition.whenDurable(done::complete);
@@ -32,11 +32,11 @@ final class Durably {
     return done.orTimeout(30, TimeUnit.SECONDS);
   }
 
-  static void save(PartitionMetadata partition, ReplicaRecord record) {
+  static void save(ReplicaMetadata partition, ReplicaRecord record) {
     saving(partition, record).join();
   }
 
-  static void mark(PartitionMetadata partition, int grain) {
+  static void mark(ReplicaMetadata partition, int grain) {
     assertThat(marking(partition, grain, 1).join()).isTrue();
   }
 }

@@ -69,7 +69,7 @@ class GrainFileTest {
             "boot");
   }
 
-  private PartitionMetadata partition() {
+  private ReplicaMetadata partition() {
     return ledger.volume(VOLUME, 1).partition(0);
   }
 }

@@ -104,7 +104,7 @@ class LedgerCrashTest {
     /** Whether it was written since the volume was last synced. */
     boolean isDirty;
 
-    void checkStart(PartitionMetadata partition) {
+    void checkStart(ReplicaMetadata partition) {
       ReplicaRecord record = partition.record();
       assertThat(record.member()).isBetween(savedEpoch, sentEpoch).isEqualTo(record.cleared());
       if (mustBeUnsure && !record.isNone()) {
@@ -118,7 +118,7 @@ class LedgerCrashTest {
       assertThat(written.stream().filter(grain -> !marked.get(grain))).as("lost marks").isEmpty();
     }
 
-    void step(PartitionMetadata partition, Random random, CompletableFuture<Boolean> death) {
+    void step(ReplicaMetadata partition, Random random, CompletableFuture<Boolean> death) {
       switch (random.nextInt(8)) {
         case 0 -> save(partition, death);
         case 1 -> turn(partition);
@@ -136,7 +136,7 @@ class LedgerCrashTest {
       assertThat(partition.marks().stream().toArray()).isEqualTo(marked.stream().toArray());
     }
 
-    private void save(PartitionMetadata partition, CompletableFuture<Boolean> death) {
+    private void save(ReplicaMetadata partition, CompletableFuture<Boolean> death) {
       sentEpoch++;
       mustBeUnsure = false;
       ReplicaRecord record = new ReplicaRecord(sentEpoch, sentEpoch, false);
@@ -145,7 +145,7 @@ class LedgerCrashTest {
       }
     }
 
-    private void mark(PartitionMetadata partition, Random random) {
+    private void mark(ReplicaMetadata partition, Random random) {
       int first = (1 + random.nextInt(2)) * ResyncBitmapSegment.GRAINS - 400 + random.nextInt(800);
       int count = 1 + random.nextInt(random.nextBoolean() ? 3 : 300);
       if (random.nextInt(8) == 0) {
@@ -161,9 +161,7 @@ class LedgerCrashTest {
             first,
             count,
             (grain, length) -> false,
-            random.nextBoolean()
-                ? PartitionMetadata.Writer.LOGGED
-                : PartitionMetadata.Writer.CACHED);
+            random.nextBoolean() ? ReplicaMetadata.Writer.LOGGED : ReplicaMetadata.Writer.CACHED);
         logged.set(first, first + count);
       } else if (Durably.marking(
               partition, first, count, (grain, length) -> grain / length % 3 != 0)
@@ -173,12 +171,12 @@ class LedgerCrashTest {
       }
     }
 
-    private void turn(PartitionMetadata partition) {
+    private void turn(ReplicaMetadata partition) {
       partition.rotateMarks();
       young.clear();
     }
 
-    private void drop(PartitionMetadata partition) {
+    private void drop(ReplicaMetadata partition) {
       partition.dropMarks();
       marked.and(young);
       written.and(young);

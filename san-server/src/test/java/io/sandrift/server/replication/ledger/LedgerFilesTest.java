@@ -133,7 +133,7 @@ class LedgerFilesTest {
 
   @Test
   void theFilesGrowForAllPartitionsAndTheLargestVolume() throws IOException {
-    int lastGrain = (int) ((1L << 46) / PartitionMetadata.GRAIN_BYTES / 1024 - 1);
+    int lastGrain = (int) ((1L << 46) / ReplicaMetadata.GRAIN_BYTES / 1024 - 1);
     try (ReplicaMetadataStore ledger = open()) {
       List<CompletableFuture<Boolean>> all = new ArrayList<>();
       for (int number = 2; number < 1024; number++) {
@@ -163,7 +163,7 @@ class LedgerFilesTest {
         "boot");
   }
 
-  private static PartitionMetadata partition(ReplicaMetadataStore ledger, int number) {
+  private static ReplicaMetadata partition(ReplicaMetadataStore ledger, int number) {
     return ledger.volume(VOLUME, 1024).partition(number);
   }
 

@@ -72,7 +72,7 @@ class ReplicaMetadataStoreTest {
 
   @Test
   void aWriteThatTheLogHasRefusedCountsAsOneWait() {
-    partition(0).mark(300, 1, (grain, count) -> false, PartitionMetadata.Writer.LOGGED);
+    partition(0).mark(300, 1, (grain, count) -> false, ReplicaMetadata.Writer.LOGGED);
     assertThat(ledger.markWaits()).isZero();
 
     partition(0).whenDurable(isDurable -> {});
@@ -413,7 +413,7 @@ class ReplicaMetadataStoreTest {
   @Test
   void lateCallsDoNotReachWhoHasTheRowsNow() throws IOException {
     saveAndMark();
-    PartitionMetadata late = partition(0);
+    ReplicaMetadata late = partition(0);
     ledger.delete(VOLUME);
     ledger.delete(VOLUME);
     Durably.mark(partition(1), 310);
@@ -477,7 +477,7 @@ class ReplicaMetadataStoreTest {
     return released;
   }
 
-  private PartitionMetadata partition(int number) {
+  private ReplicaMetadata partition(int number) {
     return ledger.volume(VOLUME, 1024).partition(number);
   }
 

@@ -103,7 +103,7 @@ class ResyncMarkBudgetTest {
   void aPowerCutLeavesExactlyTheGrainsOfLoggedWrites() throws IOException {
     open(false);
     for (int grain = 5; grain < 3 * ResyncBitmapSegment.GRAINS; grain += 1000) {
-      partition().mark(grain, 1, (first, count) -> true, PartitionMetadata.Writer.LOGGED);
+      partition().mark(grain, 1, (first, count) -> true, ReplicaMetadata.Writer.LOGGED);
       written.add(grain, grain + 1);
     }
     ledger.loggedMarks().save();
@@ -121,7 +121,7 @@ class ResyncMarkBudgetTest {
 
     rest();
 
-    PartitionMetadata other = ledger.volume(VOLUME, 2).partition(1);
+    ReplicaMetadata other = ledger.volume(VOLUME, 2).partition(1);
     Durably.mark(other, ResyncBitmapSegment.GRAINS);
     assertThat(other.mark(ResyncBitmapSegment.GRAINS + 1, 1)).as("without waiting").isTrue();
     cutPower();
@@ -230,11 +230,11 @@ class ResyncMarkBudgetTest {
   /** Scatters writes over a partition that has only the old data. Returns how many had to wait. */
   private int writeFirst(int grains, GrainSet old) {
     GrainSet data = old.copy();
-    PartitionMetadata.Allocation allocation =
+    ReplicaMetadata.Allocation allocation =
         (first, count) -> data.next(first) < 0 || data.next(first) >= first + count;
     int waits = 0;
     for (int grain : new Random(1).ints(WRITES, 0, grains).toArray()) {
-      waits += partition().mark(grain, 1, allocation, PartitionMetadata.Writer.UNLOGGED) ? 0 : 1;
+      waits += partition().mark(grain, 1, allocation, ReplicaMetadata.Writer.UNLOGGED) ? 0 : 1;
       Durably.mark(partition(), grain);
       data.add(grain, grain + 1);
       written.add(grain, grain + 1);
@@ -324,7 +324,7 @@ class ResyncMarkBudgetTest {
             "boot " + boot);
   }
 
-  private PartitionMetadata partition() {
+  private ReplicaMetadata partition() {
     return ledger.volume(VOLUME, 1).partition(0);
   }
 }

@@ -5,10 +5,20 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * The durable metadata of one replica: its record, and its resync bitmap. It is called by one event
- * loop at a time, and never waits for the disk. Callbacks run on any thread.
+ * What one disk keeps durably about its replica of a partition, besides the data. A resync needs
+ * both parts of it:
+ *
+ * <ul>
+ *   <li>The {@link ReplicaRecord} says when the replica was last in sync, and whether it may have
+ *       lost writes. It decides which replica is copied to which.
+ *   <li>The resync bitmap has a mark for each grain (64 KiB) in which the replicas may differ. It
+ *       decides what is compared and copied.
+ * </ul>
+ *
+ * <p>It is called by one event loop at a time, and never waits for the disk. Callbacks run on any
+ * thread.
  */
-public interface PartitionMetadata {
+public interface ReplicaMetadata {
 
   /** The size of the grain that one mark covers. */
   int GRAIN_BYTES = 64 * 1024;
