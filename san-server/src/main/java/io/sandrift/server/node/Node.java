@@ -222,7 +222,6 @@ public final class Node implements AutoCloseable {
     pings.wake();
     InstantSource earliest = volumes.upkeep().clock()::earliest;
     volumes.forgetDeleted(storage, cluster, earliest.withZone(clock.getZone()), parts);
-    parts.add(new MapUpgrade(storage, cluster, volumes)).start();
     cluster.portals().server().distributeBy(distribution);
     distribution.beginServing();
     balancing.startRepartition();

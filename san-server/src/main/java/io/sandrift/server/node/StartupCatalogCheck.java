@@ -22,6 +22,7 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.files.DurableFiles;
+import io.sandrift.volume.partition.MapMigration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,9 @@ record StartupCatalogCheck(
         return new StartupCatalogCheck(
             check, Optional.of(outdated), Optional.empty(), Optional.empty());
       }
+      DataIdentity.requireNoOutdatedServer(zookeeper, self, settings);
+      MapMigration.run(zookeeper);
+      catalogCache.preload();
       Optional<String> replacement =
           DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
       DataIdentity.noteVersion(zookeeper, self);

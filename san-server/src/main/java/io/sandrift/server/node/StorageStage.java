@@ -71,7 +71,6 @@ record StorageStage(
       ensemble = ensemble(settings, directory, parts);
       zookeeper = connect(settings, wait, ensemble, gate, directory, parts);
       catalogCache = parts.add(new CatalogCache(zookeeper));
-      catalogCache.preload();
     } finally {
       // Also when ZooKeeper failed, so that the disk is closed too.
       opening.handle((disk, failure) -> disk == null ? null : parts.add(disk)).join();

@@ -2,24 +2,20 @@ package io.sandrift.server.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
-import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
-import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running server migrates the maps that servers up to 0.7 have created. */
+/** A starting server migrates the maps that servers up to 0.7 have created. */
 @Tag("S12")
 @Timeout(60)
 class MapUpgradeIT {
@@ -46,16 +42,12 @@ class MapUpgradeIT {
   void aMapInTheOldLocationGetsAZnodeOfItsOwn() throws Exception {
     Volume volume = createWithOldMap();
     PartitionMaps maps = new PartitionMaps(zookeeper);
-    PartitionMap before = maps.findOrPlace(LineageSpec.of(volume), List::of);
 
     try (Node node = new Node(settings().conclude(), "test", any -> {})) {
       node.start();
 
-      String ownZnode = ZooKeeperVolumeCatalog.mapPath(volume.id());
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> zookeeper.checkExists().forPath(ownZnode) != null);
-      assertThat(maps.find(volume.name())).contains(before);
+      assertThat(maps.find(volume.name()).orElseThrow().servers())
+          .containsExactly(new ServerId("older"));
     }
   }
 

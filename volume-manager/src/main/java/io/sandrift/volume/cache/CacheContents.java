@@ -11,7 +11,6 @@ import io.sandrift.volume.partition.PackedMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +39,6 @@ final class CacheContents {
   private final Map<VolumeId, Lineage> lineages = new HashMap<>();
   private final Map<ServerId, Long> replicaCounts = new HashMap<>();
   private final Map<ServerId, Long> replicatedMaps = new HashMap<>();
-  private final Set<VolumeId> unmigrated = new LinkedHashSet<>();
   private final Map<VolumeName, String> unreadableVolumes = new HashMap<>();
   private final Map<VolumeId, String> unreadableLineages = new HashMap<>();
 
@@ -101,10 +99,6 @@ final class CacheContents {
 
   synchronized Set<ServerId> replicaHolders() {
     return Set.copyOf(replicatedMaps.keySet());
-  }
-
-  synchronized List<Volume> unmigrated() {
-    return unmigrated.stream().flatMap(id -> volume(id).stream()).toList();
   }
 
   synchronized Map<VolumeName, String> unreadable() {
@@ -193,9 +187,6 @@ final class CacheContents {
     removeMap(map.volume());
     maps.put(map.volume(), map);
     count(map, 1);
-    if (!map.isMigrated()) {
-      unmigrated.add(map.volume());
-    }
     differences.maps().add(map);
   }
 
@@ -203,7 +194,6 @@ final class CacheContents {
     PackedMap map = maps.remove(lineage);
     if (map != null) {
       count(map, -1);
-      unmigrated.remove(lineage);
     }
   }
 

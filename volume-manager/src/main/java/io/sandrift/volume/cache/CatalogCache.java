@@ -128,11 +128,6 @@ public final class CatalogCache implements AutoCloseable {
     return contents.replicaCounts().getOrDefault(server, 0L);
   }
 
-  /** The volumes whose maps still lie beneath their names. */
-  public List<Volume> unmigrated() {
-    return contents.unmigrated();
-  }
-
   /**
    * A lineage; {@linkplain Lineage#plain plain} if it has no znode.
    *
@@ -163,7 +158,7 @@ public final class CatalogCache implements AutoCloseable {
         });
   }
 
-  /** Notifies the listener of each map that is placed, changed or migrated from now on. */
+  /** Notifies the listener of each map that is placed or changed from now on. */
   public void watchMaps(Consumer<PackedMap> listener) {
     listeners.ofMaps.add(listener);
   }

@@ -10,7 +10,6 @@ import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.zookeeper.data.Stat;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,15 +70,7 @@ final class VolumeDeletion {
   private void deleteRecord() throws Exception {
     String record = ZooKeeperVolumeCatalog.path(volume.key());
     for (String child : zookeeper.getChildren().forPath(record)) {
-      String path = record + "/" + child;
-      if (child.equals(ZooKeeperVolumeCatalog.PARTITIONS)) {
-        Stat stat = new Stat();
-        holders = servers(zookeeper.getData().storingStatIn(stat).forPath(path));
-        operations.add(
-            zookeeper.transactionOp().delete().withVersion(stat.getVersion()).forPath(path));
-      } else {
-        operations.add(zookeeper.transactionOp().delete().forPath(path));
-      }
+      operations.add(zookeeper.transactionOp().delete().forPath(record + "/" + child));
     }
     operations.add(
         zookeeper.transactionOp().delete().withVersion(volume.version()).forPath(record));

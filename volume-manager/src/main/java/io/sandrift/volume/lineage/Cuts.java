@@ -40,7 +40,7 @@ final class Cuts {
    */
   static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  private static final Duration MIGRATION_PAUSE = Duration.ofMillis(50);
+  private static final Duration PLACEMENT_PAUSE = Duration.ofMillis(50);
 
   /** Below ZooKeeper's limit, since a decided cut must fit even if its lineage grows meanwhile. */
   private static final int MAX_DECIDED_BYTES = 960_000;
@@ -51,19 +51,19 @@ final class Cuts {
   private final CuratorFramework zookeeper;
   private final ZooKeeperVolumeCatalog catalog;
   private final InstantSource clock;
-  private final Duration migrationTimeout;
+  private final Duration placementTimeout;
   private final LineageZnodes znodes;
   private final SnapshotLabels labels;
   private final CutDecisions decisions;
 
   /**
-   * @param migrationTimeout how long a new volume's partition map may take to get its own znode
+   * @param placementTimeout how long a new volume may take to get its partition map
    */
-  Cuts(CuratorFramework zookeeper, InstantSource clock, Duration migrationTimeout) {
+  Cuts(CuratorFramework zookeeper, InstantSource clock, Duration placementTimeout) {
     this.zookeeper = zookeeper;
     this.catalog = new ZooKeeperVolumeCatalog(zookeeper, clock);
     this.clock = clock;
-    this.migrationTimeout = migrationTimeout;
+    this.placementTimeout = placementTimeout;
     this.znodes = new LineageZnodes(zookeeper);
     this.labels = new SnapshotLabels(zookeeper);
     this.decisions = new CutDecisions(zookeeper);
@@ -123,7 +123,7 @@ final class Cuts {
       request.guard().accept(volume);
       LineageRules.requireNoCut(lineage, volume);
       if (lineage.version() < 0 && !volume.isClone()) {
-        awaitOwnMap(volume);
+        awaitPlaced(volume);
         transaction.addFirst(volume);
       }
     }
@@ -258,9 +258,9 @@ final class Cuts {
     decisions.all().forEach(this::carryOut);
   }
 
-  /** Waits until the volume is placed and, if a server up to 0.7 did that, its map has migrated. */
-  private void awaitOwnMap(Volume volume) throws Exception {
-    long deadline = System.nanoTime() + migrationTimeout.toNanos();
+  /** Waits until the volume is placed . */
+  private void awaitPlaced(Volume volume) throws Exception {
+    long deadline = System.nanoTime() + placementTimeout.toNanos();
     while (zookeeper.checkExists().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id())) == null) {
       if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.key(), volume.id())) {
         throw LineageRules.noVolume(volume.name());
@@ -272,7 +272,7 @@ final class Cuts {
                 + volume.name()
                 + "' isn't ready for its first snapshot yet; repeat in a few seconds");
       }
-      Thread.sleep(MIGRATION_PAUSE.toMillis());
+      Thread.sleep(PLACEMENT_PAUSE.toMillis());
     }
   }
 

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class Lineages {
 
   /** How long a new volume's partition map may take to get a znode of its own. */
-  private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(8);
 
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
@@ -61,13 +61,13 @@ public final class Lineages {
    * @param zookeeper started and closed by the caller
    */
   public Lineages(CuratorFramework zookeeper, InstantSource clock) {
-    this(zookeeper, clock, MIGRATION_TIMEOUT);
+    this(zookeeper, clock, PLACEMENT_TIMEOUT);
   }
 
-  Lineages(CuratorFramework zookeeper, InstantSource clock, Duration migrationTimeout) {
+  Lineages(CuratorFramework zookeeper, InstantSource clock, Duration placementTimeout) {
     this.zookeeper = zookeeper;
     this.clock = clock;
-    this.cuts = new Cuts(zookeeper, clock, migrationTimeout);
+    this.cuts = new Cuts(zookeeper, clock, placementTimeout);
     this.catalog = new ZooKeeperVolumeCatalog(zookeeper, clock);
     this.znodes = new LineageZnodes(zookeeper);
     this.labels = new SnapshotLabels(zookeeper);

@@ -6,10 +6,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.apache.curator.framework.CuratorFramework;
@@ -37,35 +35,23 @@ public final class BulkMapReader {
    */
   public Map<VolumeId, PackedMap> read(Collection<Volume> volumes) {
     Map<VolumeId, PackedMap> found = new HashMap<>();
-    readById(volumes.stream().map(Volume::lineage).distinct().toList(), found);
-    List<String> beneathNames =
+    Znodes.forEach(
+        zookeeper,
         volumes.stream()
-            .filter(volume -> !volume.isClone() && !found.containsKey(volume.id()))
-            .map(volume -> PartitionMaps.path(volume.key()))
-            .toList();
-    List<VolumeId> migratedMeanwhile = new ArrayList<>();
-    Znodes.forEach(
-        zookeeper,
-        beneathNames,
-        znode ->
-            PartitionMapJson.pointsTo(znode.getData())
-                .ifPresentOrElse(migratedMeanwhile::add, () -> decode(znode, found)));
-    readById(migratedMeanwhile, found);
-    return found;
-  }
-
-  private void readById(List<VolumeId> lineages, Map<VolumeId, PackedMap> found) {
-    Znodes.forEach(
-        zookeeper,
-        lineages.stream().map(ZooKeeperVolumeCatalog::mapPath).toList(),
+            .map(Volume::lineage)
+            .distinct()
+            .map(ZooKeeperVolumeCatalog::mapPath)
+            .toList(),
         znode -> decode(znode, found));
+    return found;
   }
 
   private void decode(ChildData znode, Map<VolumeId, PackedMap> found) {
     try {
       PackedMap map =
           new PackedMap(
-              PartitionMapJson.decode(znode), id -> serverIds.computeIfAbsent(id, first -> id));
+              PartitionMapJson.decode(znode).map(),
+              id -> serverIds.computeIfAbsent(id, first -> id));
       found.put(map.volume(), map);
     } catch (CatalogException e) {
       onUnreadable.accept(znode.getPath(), e);

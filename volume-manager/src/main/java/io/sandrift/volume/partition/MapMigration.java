@@ -1,38 +1,82 @@
 package io.sandrift.volume.partition;
 
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.DamagedCatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.util.List;
+import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.transaction.CuratorOp;
+import org.apache.curator.framework.api.transaction.TransactionOp;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.curator.utils.ZKPaths;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Migrates partition maps from their old location, beneath the volume's znode, to znodes of their
- * own that are named by id. Each map takes one transaction, so the migration may be interrupted
- * anywhere, and several servers may run it at once. For one thread; blocks on ZooKeeper.
+ * Moves the partition maps that releases up to 0.7 have stored beneath their volumes' znodes to
+ * znodes of their own. A server runs it at each start, before it reads any map, since a catalog
+ * recovery may bring such maps back. Each map takes one transaction, so the migration may be
+ * interrupted anywhere, and several servers may run it at once. Blocks on ZooKeeper.
  */
 public final class MapMigration {
 
   private static final Logger log = LoggerFactory.getLogger(MapMigration.class);
 
-  private final PartitionMaps maps;
+  private MapMigration() {}
 
-  public MapMigration(CuratorFramework zookeeper) {
-    this.maps = new PartitionMaps(zookeeper);
-  }
-
-  /** Migrates the maps of these volumes. A map that changes meanwhile is left for the next call. */
-  public void advance(List<Volume> volumes) {
-    volumes.forEach(this::migrate);
-  }
-
-  /** Migrates one map. An unreadable map doesn't hold up the other maps. */
-  private void migrate(Volume volume) {
-    try {
-      maps.migrate(volume.key());
-    } catch (CatalogException e) {
-      log.debug("The map of volume '{}' is migrated later: {}", volume.name(), e.getMessage());
+  /**
+   * Returns once every readable map is in its place. Takes one request for every 250 volumes if
+   * there is nothing to move.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public static void run(CuratorFramework zookeeper) {
+    List<String> paths =
+        Znodes.children(zookeeper, ZooKeeperVolumeCatalog.VOLUMES).stream()
+            .map(
+                key ->
+                    ZKPaths.makePath(
+                        ZooKeeperVolumeCatalog.VOLUMES, key, ZooKeeperVolumeCatalog.PARTITIONS))
+            .toList();
+    for (ChildData znode : Znodes.read(zookeeper, paths)) {
+      if (isOldMap(znode)) {
+        try {
+          Znodes.retrying(
+              "move the partition map " + znode.getPath(),
+              () -> migrate(zookeeper, znode.getPath()));
+        } catch (DamagedCatalogException e) {
+          log.error("Skipping {}: {}", znode.getPath(), e.getMessage());
+        }
+      }
     }
+  }
+
+  private static boolean isOldMap(ChildData znode) {
+    return PartitionMapJson.pointsTo(znode.getData()).isEmpty();
+  }
+
+  /** Returns false if another server came first. */
+  private static boolean migrate(CuratorFramework zookeeper, String path) throws Exception {
+    Optional<ChildData> record = Znodes.find(zookeeper, ZKPaths.getPathAndNode(path).getPath());
+    Optional<ChildData> old = Znodes.find(zookeeper, path).filter(MapMigration::isOldMap);
+    if (record.isEmpty() || old.isEmpty()) {
+      return false;
+    }
+    VolumeId id = ZooKeeperVolumeCatalog.decode(record.get()).id();
+    PartitionMap map = PartitionMapJson.decode(old.get()).map();
+    int version = old.get().getStat().getVersion();
+    TransactionOp op = zookeeper.transactionOp();
+    List<CuratorOp> operations =
+        map.volume().equals(id)
+            ? List.of(
+                op.setData().withVersion(version).forPath(path, PartitionMapJson.pointer(id)),
+                MapZnodes.creating(zookeeper, map))
+            // A deleted volume of the same name has left it, and this one isn't placed yet.
+            : List.of(op.delete().withVersion(version).forPath(path));
+    MapZnodes.commitUnlessDeleted(zookeeper, id, operations);
+    return true;
   }
 }

@@ -27,7 +27,6 @@ public final class MapRecords {
         new StoredMap(
             new PartitionMap(
                 map.volume(), map.version(), map.entries().stream().map(change).toList()),
-            stored.isById(),
             stored.firstVersion()));
   }
 }

@@ -20,7 +20,6 @@ import java.util.function.UnaryOperator;
 public final class PackedMap {
   private final VolumeId volume;
   private final int version;
-  private final boolean isMigrated;
   private final boolean isReplicated;
   private final List<ServerId> servers;
 
@@ -42,11 +41,9 @@ public final class PackedMap {
   /**
    * @param shared returns the instance of a server id that all maps share
    */
-  PackedMap(StoredMap stored, UnaryOperator<ServerId> shared) {
-    PartitionMap map = stored.map();
+  PackedMap(PartitionMap map, UnaryOperator<ServerId> shared) {
     volume = map.volume();
     version = map.version();
-    isMigrated = stored.isById();
     Map<PartitionState, Integer> distinct = new LinkedHashMap<>();
     entryIndexes = new char[map.size()];
     // Equal entries of a decoded map are one object, which is quicker to look up.
@@ -78,7 +75,7 @@ public final class PackedMap {
   }
 
   public static PackedMap of(PartitionMap map) {
-    return new PackedMap(StoredMap.beneathName(map), UnaryOperator.identity());
+    return new PackedMap(map, UnaryOperator.identity());
   }
 
   /** The id of its lineage. */
@@ -88,11 +85,6 @@ public final class PackedMap {
 
   public int version() {
     return version;
-  }
-
-  /** Whether it has a znode of its own. */
-  public boolean isMigrated() {
-    return isMigrated;
   }
 
   /** Whether some partition has more than one replica. */
@@ -147,7 +139,6 @@ public final class PackedMap {
   public boolean isSameAs(PackedMap other) {
     return volume.equals(other.volume)
         && version == other.version
-        && isMigrated == other.isMigrated
         && servers.equals(other.servers)
         && Arrays.equals(entryIndexes, other.entryIndexes)
         && Arrays.equals(epochs, other.epochs)

@@ -56,7 +56,7 @@ public final class PartitionMapFollower implements AutoCloseable {
    */
   private final Object readLock = new Object();
 
-  private CompletableFuture<Boolean> lastRead = CompletableFuture.completedFuture(true);
+  private CompletableFuture<Void> lastRead = CompletableFuture.completedFuture(null);
   private boolean hasLastReadBegun = true;
 
   /**
@@ -73,7 +73,7 @@ public final class PartitionMapFollower implements AutoCloseable {
     this.zookeeper = zookeeper;
     this.name = name;
     this.znodes = new MapZnodes(zookeeper, name, known.volume());
-    this.stored = StoredMap.beneathName(known); // until the first read says where it is
+    this.stored = StoredMap.unread(known);
     this.onNewer = onNewer;
     this.pace = pace;
   }
@@ -99,7 +99,7 @@ public final class PartitionMapFollower implements AutoCloseable {
   public CompletableFuture<PartitionMap> refresh(PartitionMap known) {
     return current().version() > known.version()
         ? CompletableFuture.completedFuture(current())
-        : readLatest().thenApply(isOurs -> current());
+        : readLatest().thenApply(done -> current());
   }
 
   /**
@@ -119,7 +119,7 @@ public final class PartitionMapFollower implements AutoCloseable {
     StoredMap known = stored;
     byte[] json = PartitionMapJson.encode(known);
     return ByteBuffer.allocate(Integer.BYTES + json.length)
-        .putInt(known.map().version() - known.firstVersion())
+        .putInt(known.znodeVersion())
         .put(json)
         .array();
   }
@@ -156,12 +156,10 @@ public final class PartitionMapFollower implements AutoCloseable {
   /**
    * Reads and adopts a map that includes every change before this call. A read in flight may return
    * an older map, so all callers that arrive meanwhile share the next read.
-   *
-   * @return false if the map belongs to another volume of the same name
    */
-  CompletableFuture<Boolean> readLatest() {
-    CompletableFuture<Boolean> before;
-    CompletableFuture<Boolean> mine;
+  CompletableFuture<Void> readLatest() {
+    CompletableFuture<Void> before;
+    CompletableFuture<Void> mine;
     synchronized (readLock) {
       if (!hasLastReadBegun) {
         return lastRead;
@@ -175,18 +173,18 @@ public final class PartitionMapFollower implements AutoCloseable {
     return mine;
   }
 
-  private void begin(CompletableFuture<Boolean> readLatest) {
+  private void begin(CompletableFuture<Void> readLatest) {
     synchronized (readLock) {
       hasLastReadBegun = true;
     }
     CompletableFuture<?> synced = znodes.sync();
-    CompletableFuture<Boolean> taken = znodes.read(stored, null).thenApply(this::adopt);
+    CompletableFuture<Void> taken = znodes.read(stored, null).thenAccept(this::adopt);
     znodes
         .within(READ_TIMEOUT, synced.thenCompose(done -> taken))
         .whenComplete(
-            (isOurs, failure) -> {
+            (done, failure) -> {
               if (failure == null) {
-                readLatest.complete(isOurs);
+                readLatest.complete(null);
               } else {
                 readLatest.completeExceptionally(failure);
               }
@@ -194,25 +192,19 @@ public final class PartitionMapFollower implements AutoCloseable {
         .exceptionally(FaultHandler::endOfChain);
   }
 
-  /**
-   * Adopts a map that was read or written, unless a newer map is known.
-   *
-   * @return false if the map belongs to another volume of the same name, created after this
-   *     volume's deletion
-   */
-  synchronized boolean adopt(StoredMap found) {
+  /** Adopts a map that was read or written, unless a newer map is known. */
+  synchronized void adopt(StoredMap found) {
     PartitionMap map = found.map();
     if (!map.volume().equals(current().volume())) {
-      return false;
+      return;
     }
-    if (map.version() > current().version()) {
+    boolean isNewer = map.version() > current().version();
+    if (isNewer) {
       pace.shareWith(map.servers());
       onNewer.accept(map);
-      stored = found;
-    } else if (map.version() == current().version() && found.isById()) {
-      stored = new StoredMap(current(), true, found.firstVersion());
     }
-    return true;
+    stored =
+        new StoredMap(isNewer ? map : current(), (found.isRead() ? found : stored).firstVersion());
   }
 
   /** Reads the map, and sets the watch for its next change. */
@@ -220,8 +212,13 @@ public final class PartitionMapFollower implements AutoCloseable {
     if (!isClosed && zookeeper.getState() != CuratorFrameworkState.STOPPED) {
       znodes
           .read(stored, watcher)
-          .thenApply(found -> !isClosed && adopt(found))
-          .whenComplete((isOurs, failure) -> listened(failure))
+          .thenAccept(
+              found -> {
+                if (!isClosed) {
+                  adopt(found);
+                }
+              })
+          .whenComplete((done, failure) -> listened(failure))
           .exceptionally(FaultHandler::endOfChain);
     }
   }

@@ -31,11 +31,8 @@ final class PartitionMapJson {
   /** The newest format. A map has it only while some entry is blank. */
   static final int FORMAT = 3;
 
-  /** The format of maps in a znode of their own, and of pointers. */
+  /** The format of all other maps, and of pointers. Format 1 is the same without replicas. */
   private static final int REPLICAS = 2;
-
-  /** The format of a map in the old location, which never has replicas. */
-  private static final int SINGLE_COPIES = 1;
 
   /** ZooKeeper's default limit for one znode's data (jute.maxbuffer). */
   static final int MAX_BYTES = 0xfffff;
@@ -51,9 +48,9 @@ final class PartitionMapJson {
     ObjectNode node =
         Json.MAPPER
             .createObjectNode()
-            .put("format", formatOf(stored))
+            .put("format", map.hasBlankEntries() ? FORMAT : REPLICAS)
             .put("volume", map.volume().toString());
-    if (stored.isById()) {
+    if (stored.isRead()) {
       node.put("firstVersion", stored.firstVersion());
     }
     ArrayNode servers = node.putArray("servers");
@@ -88,14 +85,6 @@ final class PartitionMapJson {
               + "; use fewer partitions or replicas");
     }
     return bytes;
-  }
-
-  /** The oldest format that holds the map, so that only servers which can't use it refuse it. */
-  private static int formatOf(StoredMap stored) {
-    if (stored.map().hasBlankEntries()) {
-      return FORMAT;
-    }
-    return stored.isById() || stored.map().isReplicated() ? REPLICAS : SINGLE_COPIES;
   }
 
   /** Encodes the pointer from a volume's name to its map's own znode. */
@@ -149,8 +138,7 @@ final class PartitionMapJson {
       int firstVersion = node.path("firstVersion").asInt();
       return new StoredMap(
           new PartitionMap(volume, firstVersion + znodeVersion, rows.entries(servers)),
-          node.has("firstVersion"),
-          firstVersion);
+          node.has("firstVersion") ? firstVersion : null);
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new DamagedCatalogException("a partition map in ZooKeeper can't be read: " + e, e);
     }

@@ -6,14 +6,11 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
-import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,15 +25,13 @@ import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
 /**
  * Reads, creates and replaces the volumes' partition maps in ZooKeeper, which say which servers
- * hold each partition. A map is either in its old location beneath the volume's znode, or in a
- * znode of its own that is named by id; see the package's documentation. Maps change only by
- * compare-and-set. Safe to call from any thread; blocks on ZooKeeper.
+ * hold each partition. Maps change only by compare-and-set. Safe to call from any thread; blocks on
+ * ZooKeeper.
  */
 public final class PartitionMaps {
 
@@ -65,32 +60,22 @@ public final class PartitionMaps {
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume doesn't exist any more
    */
   public PartitionMap findOrPlace(LineageSpec volume, Supplier<List<PartitionState>> placement) {
-    String path = path(volume.key());
     catchUp(volume.key());
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      Optional<StoredMap> stored = read(volume.key());
-      if (stored.filter(StoredMap::isById).isEmpty()) {
-        makeParents(volume.key(), volume.id());
-      }
-      Optional<PartitionMap> found = stored.map(StoredMap::map);
-      if (found.isPresent() && found.get().volume().equals(volume.id())) {
+      Optional<PartitionMap> found = find(volume.key(), volume.id());
+      if (found.isPresent()) {
         return found.get();
       }
-      Optional<StoredMap> shared = readShared(volume.key(), volume.id());
-      if (shared.isPresent()) {
-        return shared.get().map();
-      }
       requireExists(volume);
-      int version = found.isPresent() ? found.get().version() + 1 : 0;
-      PartitionMap placed = new PartitionMap(volume.id(), version, placement.get());
+      PartitionMap placed = new PartitionMap(volume.id(), 0, placement.get());
       if (placed.size() != volume.partitions()) {
         throw new IllegalArgumentException(
             "placement gave " + placed.size() + " entries for " + volume);
       }
       try {
-        place(path, placed, found);
+        place(volume.key(), placed);
         return placed;
-      } catch (KeeperException.NodeExistsException | KeeperException.BadVersionException e) {
+      } catch (KeeperException.NodeExistsException e) {
         // Either another server was quicker, and the next attempt finds its map; or the volume
         // is being deleted, and the next attempt finds its record gone.
       } catch (KeeperException.NoNodeException e) {
@@ -104,49 +89,15 @@ public final class PartitionMaps {
         "the partition map of volume '" + volume.name() + "' changes all the time; repeat");
   }
 
-  /**
-   * Writes a new map into a znode of its own, and the pointer to it beneath the volume's name.
-   * Servers of every version write that second znode when they place a volume, so only one wins.
-   *
-   * @param found a map that an earlier volume of the same name left in this place
-   */
-  private void place(String path, PartitionMap placed, Optional<PartitionMap> found)
-      throws Exception {
-    byte[] pointer = PartitionMapJson.pointer(placed.volume());
-    CuratorOp writePointer =
-        found.isPresent()
-            ? zookeeper
-                .transactionOp()
-                .setData()
-                .withVersion(found.get().version())
-                .forPath(path, pointer)
-            : zookeeper.transactionOp().create().forPath(path, pointer);
-    CuratorOp createMap =
+  /** Writes a new map, and the pointer to it beneath the volume's znode. */
+  private void place(VolumeName key, PartitionMap placed) throws Exception {
+    CuratorOp pointer =
         zookeeper
             .transactionOp()
             .create()
-            .forPath(
-                ZooKeeperVolumeCatalog.mapPath(placed.volume()),
-                PartitionMapJson.encode(StoredMap.byId(placed)));
-    zookeeper
-        .transaction()
-        .forOperations(
-            MapZnodes.unlessDeleted(zookeeper, placed.volume(), writePointer, createMap));
-  }
-
-  /**
-   * Creates the parent znodes that transactions on a map beneath a name need, and can't create
-   * themselves.
-   */
-  private void makeParents(VolumeName name, VolumeId id) {
-    try {
-      for (String path :
-          List.of(ZooKeeperVolumeCatalog.deletedPath(id), ZooKeeperVolumeCatalog.mapPath(id))) {
-        Znodes.makeParent(zookeeper, ZKPaths.getPathAndNode(path).getPath());
-      }
-    } catch (Exception e) {
-      throw unavailable(name, e);
-    }
+            .forPath(path(key), PartitionMapJson.pointer(placed.volume()));
+    MapZnodes.commitUnlessDeleted(
+        zookeeper, placed.volume(), List.of(pointer, MapZnodes.creating(zookeeper, placed)));
   }
 
   /** Syncs with the ensemble, so that the next read sees its current state. */
@@ -225,9 +176,9 @@ public final class PartitionMaps {
    * @return the map with its new version; empty if another change came first
    */
   public Optional<PartitionMap> replace(VolumeName name, PartitionMap map) {
-    // Try twice: the migration may make the first try fail, but it doesn't change the map,
-    // and happens only once.
-    return replaceOnce(name, map).or(() -> replaceOnce(name, map));
+    return read(name, map.volume())
+        .filter(now -> now.map().version() == map.version())
+        .flatMap(now -> write(name, now, now.next(map.entries())));
   }
 
   /**
@@ -260,84 +211,46 @@ public final class PartitionMaps {
         "the partition map of volume '" + volume.name() + "' changes all the time");
   }
 
-  private Optional<PartitionMap> replaceOnce(VolumeName name, PartitionMap map) {
-    return read(name, map.volume())
-        .filter(now -> now.map().version() == map.version())
-        .flatMap(now -> write(name, now, now.next(map.entries())));
-  }
-
-  /**
-   * Moves the map into a znode of its own, unless it has one or a concurrent change comes first.
-   */
-  void migrate(VolumeName name) {
-    read(name).filter(now -> !now.isById()).ifPresent(now -> write(name, now, now.migrated()));
-  }
-
   private Optional<PartitionMap> write(VolumeName name, StoredMap from, StoredMap to) {
-    VolumeId id = from.map().volume();
-    if (to.isById() && !from.isById()) {
-      makeParents(name, id);
-    }
     try {
       zookeeper
           .transaction()
-          .forOperations(
-              new MapZnodes(zookeeper, from.isById() ? name : keyOf(name, id), id)
-                  .transaction(from, to));
+          .forOperations(new MapZnodes(zookeeper, name, from.map().volume()).replacing(from, to));
       return Optional.of(to.map());
-    } catch (KeeperException.BadVersionException
-        | KeeperException.NoNodeException
-        | KeeperException.NodeExistsException e) {
+    } catch (KeeperException.BadVersionException | KeeperException.NoNodeException e) {
       return Optional.empty();
     } catch (Exception e) {
       throw unavailable(name, e);
     }
   }
 
-  private VolumeName keyOf(VolumeName name, VolumeId id) throws Exception {
-    return ZooKeeperVolumeCatalog.has(zookeeper, name, id)
-        ? name
-        : new NameIndex(zookeeper).keyOf(name);
-  }
-
+  /** Without a map, the pointer tells whether there should be one. */
   private Optional<StoredMap> read(VolumeName name, VolumeId lineage) {
-    return read(name)
-        .filter(stored -> stored.map().volume().equals(lineage))
-        .or(() -> readShared(name, lineage))
-        .or(() -> readByKey(name, lineage));
-  }
-
-  /** The map of a volume whose name isn't its key, or has changed since the caller learned it. */
-  private Optional<StoredMap> readByKey(VolumeName name, VolumeId lineage) {
-    return read(new NameIndex(zookeeper).keyOf(name))
-        .filter(stored -> stored.map().volume().equals(lineage))
-        .or(
-            () ->
-                get(name, ZooKeeperVolumeCatalog.mapPath(lineage))
-                    .filter(map -> get(name, ZooKeeperVolumeCatalog.deletedPath(lineage)).isEmpty())
-                    .map(PartitionMapJson::decode));
-  }
-
-  /** The map of a lineage that has outlived the volume of that name. */
-  private Optional<StoredMap> readShared(VolumeName name, VolumeId lineage) {
-    return get(name, LineageMembers.path(lineage))
-        .flatMap(lives -> get(name, ZooKeeperVolumeCatalog.mapPath(lineage)))
-        .map(PartitionMapJson::decode);
+    return get(name, ZooKeeperVolumeCatalog.mapPath(lineage))
+        .map(PartitionMapJson::decode)
+        .or(() -> read(name).filter(stored -> stored.map().volume().equals(lineage)));
   }
 
   private Optional<StoredMap> read(VolumeName name) {
-    Optional<ChildData> beneathName = get(name, path(name));
-    Optional<VolumeId> id = beneathName.map(ChildData::getData).flatMap(PartitionMapJson::pointsTo);
-    if (id.isEmpty()) {
-      return beneathName.map(PartitionMapJson::decode);
+    Optional<ChildData> pointer = get(name, path(name));
+    if (pointer.isEmpty()) {
+      return Optional.empty();
     }
-    String path = ZooKeeperVolumeCatalog.mapPath(id.get());
+    VolumeId id =
+        PartitionMapJson.pointsTo(pointer.get().getData()).orElseThrow(() -> noPointer(name));
+    String path = ZooKeeperVolumeCatalog.mapPath(id);
     Optional<ChildData> byId = get(name, path);
     // A deletion removes the pointer and the map at once.
-    if (byId.isEmpty() && get(name, path(name)).equals(beneathName)) {
-      throw missing(name, id.get());
+    if (byId.isEmpty() && get(name, path(name)).equals(pointer)) {
+      throw missing(name, id);
     }
     return byId.map(PartitionMapJson::decode);
+  }
+
+  private static CatalogException noPointer(VolumeName name) {
+    return new DamagedCatalogException(
+        "the partition map of volume '%s' at %s is damaged, or a server before 0.8 has just made it; upgrade such servers, and restart this one"
+            .formatted(name, path(name)));
   }
 
   private static CatalogException missing(VolumeName name, VolumeId lineage) {

@@ -136,21 +136,16 @@ public final class PartitionStateWriter {
 
     void begin() {
       // Read first if a change doesn't fit, because the caller may be ahead of the follower.
-      // Also read first if the map lies beneath a name, which another volume may have by
-      // now.
       StoredMap known = volume.stored();
       boolean allFit = changes.stream().allMatch(change -> change.fits(known.map().entries()));
-      (known.isById() && allFit ? write() : readAndWrite())
+      (known.isRead() && allFit ? write() : readAndWrite())
           .whenComplete(this::end)
           .exceptionally(FaultHandler::endOfChain);
     }
 
     private CompletableFuture<PartitionMap> readAndWrite() {
       changes.addAll(takeWaiting(volume));
-      return volume
-          .readLatest()
-          .thenCompose(
-              isOurs -> isOurs ? write() : CompletableFuture.failedFuture(volume.znodes().gone()));
+      return volume.readLatest().thenCompose(done -> write());
     }
 
     private CompletableFuture<PartitionMap> write() {

@@ -1,41 +1,36 @@
 package io.sandrift.volume.partition;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A partition map together with its location in ZooKeeper. The package's documentation describes
- * the two locations.
+ * A partition map together with the version of its znode, which a compare-and-set needs.
  *
- * @param isById whether the map has a znode of its own; otherwise it lies beneath its volume's name
- * @param firstVersion the map's version when that znode was made, whose own version began at 0
+ * @param firstVersion the map's version when its znode was made, whose own version began at 0; null
+ *     if the map wasn't read from that znode
  */
-record StoredMap(PartitionMap map, boolean isById, int firstVersion) {
+record StoredMap(PartitionMap map, @Nullable Integer firstVersion) {
 
-  static StoredMap beneathName(PartitionMap map) {
-    return new StoredMap(map, false, 0);
+  /** A map whose znode hasn't been read yet. */
+  static StoredMap unread(PartitionMap map) {
+    return new StoredMap(map, null);
   }
 
-  /** A map in a znode of its own that is about to be created. */
-  static StoredMap byId(PartitionMap map) {
-    return new StoredMap(map, true, map.version());
+  /** A map whose znode is about to be created. */
+  static StoredMap first(PartitionMap map) {
+    return new StoredMap(map, map.version());
+  }
+
+  /** Whether the map may be the base of a compare-and-set. */
+  boolean isRead() {
+    return firstVersion != null;
   }
 
   int znodeVersion() {
-    return map.version() - firstVersion;
+    return firstVersion == null ? map.version() : map.version() - firstVersion;
   }
 
-  /** The same map, of the same version, in a znode of its own. */
-  StoredMap migrated() {
-    return byId(map);
-  }
-
-  /**
-   * Returns the next version. A map migrates when it gets its first replica, because older servers
-   * can't use it any more.
-   */
   StoredMap next(List<PartitionState> entries) {
-    PartitionMap changed = new PartitionMap(map.volume(), map.version() + 1, entries);
-    StoredMap next = new StoredMap(changed, isById, firstVersion);
-    return !isById && changed.isReplicated() ? next.migrated() : next;
+    return new StoredMap(new PartitionMap(map.volume(), map.version() + 1, entries), firstVersion);
   }
 }

@@ -52,11 +52,11 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
   }
 
   @Test
-  void volumesAndMapsInBothPlacesAreLoadedInBulk() throws Exception {
+  void volumesAndMapsAreLoadedInBulk() throws Exception {
     for (int i = 0; i < 40; i++) {
       catalog.create(VolumeSpec.of(new VolumeName("v" + i), 1 << 20));
     }
-    Volume old = placedInOldLocation("old");
+    Volume old = placed("old");
     Volume recent = placed("recent");
     long before = requests();
 
@@ -66,7 +66,6 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
     assertThat(catalogCache.volumes()).isEqualTo(catalog.list());
     assertThat(cached(old)).isEqualTo(mapOf(old));
     assertThat(cached(recent)).isEqualTo(mapOf(recent));
-    assertThat(catalogCache.unmigrated()).containsExactly(old);
   }
 
   @Test
@@ -98,7 +97,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
 
   @Test
   void changedMapsAreReportedWithoutACatchUp() throws Exception {
-    List<Volume> volumes = List.of(placedInOldLocation("old"), placed("recent"));
+    List<Volume> volumes = List.of(placed("old"), placed("recent"));
     catalogCache.start();
     catalogCache.watchMaps(map -> heard.add(map.unpack().toString()));
 
@@ -149,7 +148,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
     zookeeper.setData().forPath(ZooKeeperVolumeCatalog.path(volume.name()), new byte[] {'?'});
     zookeeper.setData().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id()), new byte[] {'?'});
     zookeeper.create().forPath(ZooKeeperVolumeCatalog.VOLUMES + "/No Name");
-    placedInOldLocation("other");
+    placed("other");
     catalogCache.catchUp();
 
     assertThat(heard).containsExactly("added other");
@@ -225,7 +224,7 @@ class CatalogCacheTest extends WithZooKeeper implements VolumeListener {
         .getZookeeperClient()
         .getZooKeeper()
         .removeAllWatches(ZooKeeperVolumeCatalog.VOLUMES, WatcherType.Any, false);
-    Volume missed = placedInOldLocation("db");
+    Volume missed = placed("db");
 
     catalogCache.watch(this);
     catalogCache.catchUp();

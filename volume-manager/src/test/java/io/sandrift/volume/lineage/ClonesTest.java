@@ -177,7 +177,7 @@ class ClonesTest extends WithLineages {
   void theMapIsFoundAndChangedByANameThatAStrangerHasNow() {
     Volume test = cloned("test");
     catalog.delete(db.name());
-    Volume stranger = placedInOldLocation("db");
+    Volume stranger = placed("db");
     PartitionMap strangers = maps.find(stranger.name()).orElseThrow();
     PartitionMap shared = maps.findOrPlace(LineageSpec.of(db), List::of);
     PartitionMap moved =

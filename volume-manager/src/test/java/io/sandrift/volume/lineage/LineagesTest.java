@@ -8,6 +8,8 @@ import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.LineageException.Reason;
 import io.sandrift.volume.partition.FaultInjectingZooKeeper;
@@ -127,9 +129,9 @@ class LineagesTest extends WithLineages {
   }
 
   @Test
-  void thereIsNoSnapshotBeforeTheMapIsMigrated() {
-    placedInOldLocation("old");
-    assertRefused(Reason.REFUSED, "repeat", () -> begin("old:x"));
+  void thereIsNoSnapshotBeforeTheVolumeIsPlaced() {
+    catalog.create(VolumeSpec.of(new VolumeName("new"), 1 << 20));
+    assertRefused(Reason.REFUSED, "repeat", () -> begin("new:x"));
   }
 
   @Test

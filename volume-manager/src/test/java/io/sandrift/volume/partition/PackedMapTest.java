@@ -40,7 +40,7 @@ class PackedMapTest {
 
     PackedMap packed =
         PackedMap.of(
-            PartitionMapJson.decode(PartitionMapJson.encode(StoredMap.beneathName(map)), 7).map());
+            PartitionMapJson.decode(PartitionMapJson.encode(StoredMap.unread(map)), 7).map());
 
     assertThat(packed.unpack()).isEqualTo(map);
     assertThat(packed.servers())
@@ -56,7 +56,7 @@ class PackedMapTest {
     PartitionState entry = PartitionState.first(List.of(new ServerId("a"), new ServerId("b")));
     byte[] whole =
         PartitionMapJson.encode(
-            StoredMap.beneathName(new PartitionMap(VolumeId.random(), 0, List.of(entry, entry))));
+            StoredMap.unread(new PartitionMap(VolumeId.random(), 0, List.of(entry, entry))));
 
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);

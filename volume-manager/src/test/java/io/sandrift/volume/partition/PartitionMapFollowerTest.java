@@ -174,19 +174,6 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void aMapLeftByAnEarlierVolumeIsReplaced() throws Exception {
-    catalog.delete(SPEC.name());
-    Volume namesake = catalog.create(SPEC).volume();
-    zookeeper
-        .create()
-        .forPath(
-            PartitionMaps.path(SPEC.name()), PartitionMapJson.encode(StoredMap.beneathName(first)));
-    PartitionMap placed = maps.findOrPlace(LineageSpec.of(namesake), () -> allAt(B));
-    assertThat(placed.volume()).isEqualTo(namesake.id());
-    assertThat(maps.find(SPEC.name())).contains(placed);
-  }
-
-  @Test
   void theFirstOfServersThatPlaceAtOnceWins() throws Exception {
     catalog.delete(SPEC.name());
     Volume fresh = catalog.create(SPEC).volume();
@@ -209,16 +196,12 @@ class PartitionMapFollowerTest {
     int before = watches();
     for (int i = 0; i < 100; i++) {
       Volume gone = catalog.create(VolumeSpec.of(new VolumeName("gone-" + i), 1 << 20)).volume();
-      WithZooKeeper.placeInOldLocation(zookeeper, gone);
       PartitionMap map = maps.findOrPlace(LineageSpec.of(gone), () -> allAt(A));
       try (PartitionMapFollower follower =
           new PartitionMapFollower(
               zookeeper, gone.name(), map, newer -> {}, new MapReadThrottle())) {
         follower.start();
         PartitionMap moved = map.moved(0, List.of(B), List.of(B));
-        if (i % 2 == 0) {
-          maps.migrate(gone.name());
-        }
         maps.replace(gone.name(), moved);
         awaitVersion(follower, 1);
         catalog.delete(gone.name());

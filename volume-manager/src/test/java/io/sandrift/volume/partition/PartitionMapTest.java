@@ -27,8 +27,8 @@ class PartitionMapTest {
         200,
         draw -> {
           PartitionMap map = map(draw);
-          StoredMap placed = StoredMap.beneathName(map);
-          for (StoredMap stored : List.of(placed, placed.migrated().next(map.entries()))) {
+          StoredMap placed = StoredMap.unread(map);
+          for (StoredMap stored : List.of(placed, StoredMap.first(map).next(map.entries()))) {
             assertThat(
                     PartitionMapJson.decode(PartitionMapJson.encode(stored), stored.znodeVersion()))
                 .isEqualTo(stored);
@@ -40,7 +40,7 @@ class PartitionMapTest {
   void aMapHasFormatThreeOnlyWhileAnEntryIsBlank() {
     PartitionState used = PartitionState.first(List.of(A, B));
     PartitionMap map = new PartitionMap(VolumeId.random(), 0, List.of(used, used.blank()));
-    StoredMap stored = StoredMap.beneathName(map).migrated();
+    StoredMap stored = StoredMap.first(map);
 
     assertThat(PartitionMapJson.decode(PartitionMapJson.encode(stored), 0)).isEqualTo(stored);
     assertThat(PackedMap.of(map).unpack()).isEqualTo(map);
@@ -75,8 +75,7 @@ class PartitionMapTest {
       entries.add(new PartitionState(1L << 40, replicas, replicas));
     }
     byte[] bytes =
-        PartitionMapJson.encode(
-            StoredMap.beneathName(new PartitionMap(VolumeId.random(), 0, entries)));
+        PartitionMapJson.encode(StoredMap.unread(new PartitionMap(VolumeId.random(), 0, entries)));
     assertThat(bytes.length).isLessThan(PartitionMapJson.MAX_BYTES / 5);
   }
 

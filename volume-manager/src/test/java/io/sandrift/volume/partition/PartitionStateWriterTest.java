@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,25 +127,15 @@ class PartitionStateWriterTest extends WithZooKeeper {
 
   @Test
   void aNamesakesMapIsNotWrittenThoughTheDeletionIsForgotten() throws Exception {
-    Volume deleted = placedInOldLocation("twice");
+    Volume deleted = placed("twice");
     PartitionMapFollower late = followerOf(deleted);
     catalog.delete(deleted.name());
     zookeeper.delete().forPath(ZooKeeperVolumeCatalog.deletedPath(deleted.id()));
-    PartitionMap theirs = mapOf(placedInOldLocation("twice"));
+    PartitionMap theirs = mapOf(placed("twice"));
     assertThatThrownBy(changes.change(late, 0, at(2, B))::get)
         .hasMessageContaining("doesn't exist any more");
     assertThat(maps.replace(deleted.name(), late.current())).isEmpty();
     assertThat(maps.find(deleted.name())).contains(theirs);
-  }
-
-  @Test
-  void aNamesakeThatComesBetweenReadAndWriteIsNotWritten() throws Exception {
-    PartitionMapFollower late = followerOf(placedInOldLocation("twice"));
-    catalog.delete(new VolumeName("twice"));
-    placedInOldLocation("twice");
-    StoredMap read = late.stored();
-    assertThat(late.znodes().write(read, read.next(read.map().entries())).get()).isFalse();
-    assertThat(late.znodes().write(read, read.migrated()).get()).isFalse();
   }
 
   @Test

@@ -1,14 +1,11 @@
 package io.sandrift.volume.partition;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.lang.management.ManagementFactory;
 import java.time.Clock;
@@ -20,8 +17,6 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.TestingServer;
-import org.apache.curator.utils.ZKPaths;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ZKConfig;
@@ -78,36 +73,6 @@ public abstract class WithZooKeeper {
     maps.findOrPlace(
         LineageSpec.of(volume), () -> Collections.nCopies(volume.fixed().partitions(), at(1, A)));
     return volume;
-  }
-
-  /** A volume with all partitions at A, whose map hasn't migrated yet. */
-  protected Volume placedInOldLocation(String name) {
-    Volume volume = catalog.create(VolumeSpec.of(new VolumeName(name), 1 << 20)).volume();
-    assertThat(placeInOldLocation(zookeeper, volume)).isTrue();
-    return volume;
-  }
-
-  /** Places all partitions at A as servers up to 0.7 do. Returns false if another came first. */
-  static boolean placeInOldLocation(CuratorFramework zookeeper, Volume volume) {
-    PartitionMap map =
-        new PartitionMap(
-            volume.id(), 0, Collections.nCopies(volume.fixed().partitions(), at(1, A)));
-    try {
-      Znodes.makeParent(zookeeper, ZooKeeperVolumeCatalog.MAPS);
-      Znodes.makeParent(
-          zookeeper,
-          ZKPaths.getPathAndNode(ZooKeeperVolumeCatalog.deletedPath(volume.id())).getPath());
-      zookeeper
-          .create()
-          .forPath(
-              PartitionMaps.path(volume.key()),
-              PartitionMapJson.encode(StoredMap.beneathName(map)));
-      return true;
-    } catch (KeeperException.NodeExistsException e) {
-      return false;
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
   }
 
   /** Another client, whose next transaction can be meddled with; the caller closes it. */

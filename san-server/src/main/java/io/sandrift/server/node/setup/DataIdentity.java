@@ -30,11 +30,29 @@ public final class DataIdentity {
   private DataIdentity() {}
 
   /**
+   * Makes sure that no running server is too old for this one. Call it before {@link #verify},
+   * since the others would wait for a server whose znode exists.
+   */
+  public static void requireNoOutdatedServer(
+      CuratorFramework zookeeper, ServerId server, NodeSettings settings) throws SetupException {
+    Duration timeout = settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT).multipliedBy(2);
+    List<String> tooOld;
+    try {
+      tooOld = ClusterVersions.obstacles(zookeeper, server, timeout);
+    } catch (Exception e) {
+      throw unreadable(DeletionMarks.SERVERS + "/" + server, e);
+    }
+    if (!tooOld.isEmpty()) {
+      throw new SetupException(String.join(". ", tooOld));
+    }
+  }
+
+  /**
    * Makes sure that this is the directory that the cluster knows of this server.
    *
    * @return what was lost, in words, if this start replaces another directory
    * @throws SetupException if it is another one and the settings don't say that it replaces that,
-   *     if a running server is too old for this one, or if ZooKeeper doesn't answer
+   *     or if ZooKeeper doesn't answer
    */
   public static Optional<String> verify(
       CuratorFramework zookeeper, ServerId server, UUID dataId, NodeSettings settings)
@@ -42,12 +60,6 @@ public final class DataIdentity {
     String path = DeletionMarks.SERVERS + "/" + server;
     byte[] ours = dataId.toString().getBytes(StandardCharsets.US_ASCII);
     try {
-      // First, since the others would wait for a server whose znode exists.
-      Duration timeout = settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT).multipliedBy(2);
-      List<String> tooOld = ClusterVersions.obstacles(zookeeper, server, timeout);
-      if (!tooOld.isEmpty()) {
-        throw new SetupException(String.join(". ", tooOld));
-      }
       try {
         zookeeper.create().creatingParentsIfNeeded().forPath(path, ours);
         return Optional.empty();

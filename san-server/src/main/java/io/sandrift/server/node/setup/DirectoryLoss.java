@@ -44,7 +44,9 @@ final class DirectoryLoss {
             .map(map -> entriesInDirectory(map.unpack(), disks))
             .ifPresent(entries -> loss.add(volume.name(), entries));
       }
-      return catalog.unreadable().isEmpty() ? loss.words() : unknown();
+      boolean areAllMapsKnown =
+          catalog.volumes().stream().allMatch(volume -> catalog.map(volume.lineage()).isPresent());
+      return catalog.unreadable().isEmpty() && areAllMapsKnown ? loss.words() : unknown();
     } catch (CatalogException e) {
       return unknown();
     }

@@ -99,7 +99,7 @@ final class CatalogDraft {
         .toList();
   }
 
-  /** The znode with the lineage's partition map, wherever it is. */
+  /** The znode with the lineage's map. A catalog saved by 0.7 may have it beneath a volume. */
   Optional<SavedZnode> mapZnode(VolumeId lineage) {
     return Stream.concat(
             Stream.of(ZooKeeperVolumeCatalog.mapPath(lineage)),

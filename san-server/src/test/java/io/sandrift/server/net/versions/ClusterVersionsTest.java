@@ -50,7 +50,7 @@ class ClusterVersionsTest {
     NodeSettings settings =
         new SettingsReader().flag(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT, "2s").conclude();
 
-    assertThatThrownBy(() -> DataIdentity.verify(zookeeper, fresh, new UUID(0, 1), settings))
+    assertThatThrownBy(() -> DataIdentity.requireNoOutdatedServer(zookeeper, fresh, settings))
         .hasMessageContaining("server other runs release 0.7.0")
         .hasMessageContaining("install 0.8 on every server first");
     assertThat(Znodes.children(zookeeper, DeletionMarks.SERVERS)).containsExactly(SELF.value());
