@@ -126,6 +126,18 @@ class OneLinkTest {
     assertSettlesAt(0.9, cluster, Duration.ofMinutes(4));
   }
 
+  /** Without a set speed, a link that carries a quarter of another's counts as slow. */
+  @Test
+  void sessionsLeaveASlowLinkAlthoughTheOthersAreFull() {
+    Cluster cluster = new Cluster(3, Locality.AUTO, "1", false);
+    cluster.megabits = "40 80 160";
+    LinkSimulation simulation = cluster.start();
+    simulation.run(QUIET);
+    assertThat(simulation.hosts)
+        .filteredOn(host -> host.server().equals(simulation.servers.get(0)))
+        .hasSizeLessThanOrEqualTo(2);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"1", "0"})
   void withACopyOnEachServerTheGainComesWithinSecondsAndCopiesNothing(String reads) {
@@ -163,7 +175,7 @@ class OneLinkTest {
   /** The planner copies each partition three times a day at most. */
   @Tag("long")
   @ParameterizedTest
-  @CsvSource({"3, 20", "3, 600", "12, 120"})
+  @CsvSource({"3, 20", "3, 600", "12, 120", "100, 20"})
   void aHostThatAlternatesBetweenServersCopiesABoundedAmount(int servers, int staySeconds) {
     LinkSimulation cluster = new Cluster(servers, Locality.AUTO, "0.7", true).start();
     long settled = cluster.run(Duration.ofMinutes(10)).copiedBytes();
@@ -177,16 +189,19 @@ class OneLinkTest {
     assertThat(copied - settled).isLessThanOrEqualTo(6 * VOLUME_BYTES);
   }
 
-  @Test
-  void hostsThatBurstInTurnStopMovingData() {
-    LinkSimulation cluster = new Cluster(3, Locality.AUTO, "0.7", true).start();
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({"3, 180", "12, 90", "100, 20"})
+  void hostsThatBurstInTurnStopMovingData(int servers, int burstSeconds) {
+    LinkSimulation cluster = new Cluster(servers, Locality.AUTO, "0.7", true).start();
     long copied = cluster.run(QUIET).copiedBytes();
     long settled = copied;
     for (int burst = 0; burst < 24; burst++) {
-      ServerId busy = cluster.servers.get(burst % 3);
-      cluster.hosts.forEach(
-          host -> host.demand = host.server().equals(busy) ? Double.POSITIVE_INFINITY : 0);
-      copied = cluster.run(Duration.ofMinutes(3)).copiedBytes();
+      for (SimulatedHost host : cluster.hosts) {
+        boolean isBusy = cluster.servers.indexOf(host.server()) % 3 == burst % 3;
+        host.demand = isBusy ? Double.POSITIVE_INFINITY : 0;
+      }
+      copied = cluster.run(Duration.ofSeconds(burstSeconds)).copiedBytes();
     }
     assertThat(copied - settled).isLessThanOrEqualTo(3 * VOLUME_BYTES * cluster.hosts.size());
   }
@@ -207,13 +222,13 @@ class OneLinkTest {
   @Tag("long")
   @ParameterizedTest
   @CsvSource({
-    "12, AUTO, 1 0, false, 780, 0.9",
-    "100, LOCAL, 1, true, 300, 0.9",
-    "100, STRIPED, 1, false, 110, 0.48"
+    "12, AUTO, 1 0, false, 0.9",
+    "100, AUTO, 0, true, 0.9",
+    "100, STRIPED, 1, false, 0.48"
   })
-  void largerClustersGainToo(
-      int servers, Locality locality, String reads, boolean isSpeedKnown, int seconds, double aim) {
-    LinkSimulation cluster = new Cluster(servers, locality, reads, isSpeedKnown).start();
-    assertThat(cluster.run(Duration.ofSeconds(seconds)).after()).isGreaterThanOrEqualTo(aim);
+  void largerClustersSettleToo(
+      int servers, Locality locality, String reads, boolean isSpeedKnown, double aim) {
+    assertSettlesAt(
+        aim, new Cluster(servers, locality, reads, isSpeedKnown), Duration.ofMinutes(8));
   }
 }

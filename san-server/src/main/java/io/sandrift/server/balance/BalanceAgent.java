@@ -78,9 +78,17 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
       Qos qos,
       BooleanSupplier hasDamage) {
 
-    /** Puts a server first among the replicas. The reconciler then hands it the primary role. */
+    /**
+     * Puts a server first among the replicas. The reconciler then hands it the primary role. A
+     * partition whose copy is moving is left alone, because the order of its replicas says which
+     * one is dropped.
+     */
     void prefer(ServerId server, PartitionId partition, PartitionState entry) {
-      if (entry.primary().equals(self) && entry.inSync().containsAll(entry.replicas())) {
+      int copies = volumes.hosted(partition.volume()).map(open -> open.spec().replicas()).orElse(0);
+      if (entry.primary().equals(self)
+          && entry.replicas().indexOf(server) > 0
+          && entry.replicas().size() <= copies
+          && entry.inSync().containsAll(entry.replicas())) {
         List<ServerId> order =
             entry.replicas().stream()
                 .sorted(Comparator.comparing(each -> !each.equals(server)))
@@ -229,10 +237,8 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
     for (ReplicaMove move : orders.shifts()) {
       PartitionId partition = new PartitionId(move.copy().lineage(), move.copy().partition());
       if (move.goal() == ReplicaMove.Goal.LEAD) {
-        // While a copy moves, the order of the replicas says which one is dropped.
         copies
             .entry(partition)
-            .filter(entry -> entry.replicas().size() <= move.copy().replicas().size())
             .ifPresent(entry -> local.prefer(move.to().server(), partition, entry));
       } else if (arrives(move)
           && copies.entry(partition).isPresent()

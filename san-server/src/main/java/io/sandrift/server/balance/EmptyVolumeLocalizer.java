@@ -16,7 +16,6 @@ import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.HomeServer;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.Plan;
@@ -233,14 +232,9 @@ public final class EmptyVolumeLocalizer implements AutoCloseable {
     return hostSessions.applyAsInt(volume.spec().name()) > 0;
   }
 
-  /** Leaves moving partitions alone: the order of their replicas says which one is dropped. */
   private void prefer(ServerId home, PartitionMap map) {
-    int copies = local.volumes().hosted(map.volume()).map(open -> open.spec().replicas()).orElse(0);
     for (int partition = 0; partition < map.size(); partition++) {
-      PartitionState entry = map.entry(partition);
-      if (entry.replicas().indexOf(home) > 0 && entry.replicas().size() <= copies) {
-        local.prefer(home, new PartitionId(map.volume(), partition), entry);
-      }
+      local.prefer(home, new PartitionId(map.volume(), partition), map.entry(partition));
     }
   }
 

@@ -174,8 +174,12 @@ public record PlacementCandidates(
 
   /** Hard disks gain more from striping than from a saved hop. */
   private boolean canHold(ServerId home, LineageSpec volume, String diskClass) {
+    ClusterSpace.Server known = servers.servers().get(home);
     return !diskClass.equals(DiskClass.HDD)
         && !slow.contains(home)
+        && (known == null
+            || known.fullness().usedBytes()
+                <= HomeServer.MAX_FILL * known.fullness().capacityBytes())
         && HomeServer.hasFreeSpace(
             space.freeIn(diskClass).getOrDefault(home, 0L), volume.sizeBytes());
   }

@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.Fullness;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -67,21 +68,25 @@ class PlacementCandidatesTest {
     assertThat(copies(10, "nvme")).hasSize(8);
   }
 
-  private String copies(long bytes, String pin) {
+  @ParameterizedTest
+  @CsvSource({"700, true", "701, false"})
+  void aServerThatIsOverSeventyPercentFullBecomesNoHome(long usedBytes, boolean mayBeHome) {
+    ClusterSpace servers =
+        ClusterSpace.UNKNOWN.with(A, new ClusterSpace.Server(new Fullness(1000, usedBytes), 0));
+    PlacementCandidates candidates =
+        new PlacementCandidates(Map.of(A, 1.0, B, 1.0), false, slow, space, servers);
+
+    assertThat(candidates.mayBeHome(A, volume(10, "ssd", Locality.AUTO))).isEqualTo(mayBeHome);
+  }
+
+  private static LineageSpec volume(long bytes, String pin, Locality locality) {
     VolumeName name = new VolumeName("db");
-    LineageSpec volume =
-        new LineageSpec(
-            new VolumeId(new UUID(1, 1)),
-            name,
-            name,
-            false,
-            bytes,
-            1,
-            4,
-            2,
-            1,
-            pin,
-            Locality.STRIPED);
+    return new LineageSpec(
+        new VolumeId(new UUID(1, 1)), name, name, false, bytes, 1, 4, 2, 1, pin, locality);
+  }
+
+  private String copies(long bytes, String pin) {
+    LineageSpec volume = volume(bytes, pin, Locality.STRIPED);
     return new PlacementCandidates(
             Map.of(A, 1.0, B, 1.0, C, 1.0, D, 1.0), false, slow, space, ClusterSpace.UNKNOWN)
         .place(volume, 2, zones).stream()

@@ -299,11 +299,12 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   /** Commands also queue at a server whose sessions wait for another one's link. */
   private static boolean isLoadedOtherwise(LoadEstimate server) {
+    Link link = server.load().link();
     return !server.isLimitedByLink()
         && server.load().pressure().value() >= NEARLY_FULL
         && switch (server.load().pressure().largest()) {
           case CPU, PROCESSOR, ERRORS, NETWORK -> true;
-          case LINK -> !Objects.requireNonNull(server.load().link()).carriesHosts();
+          case LINK -> link == null || !link.carriesHosts();
           case DEPTH, LATENCY, STORAGE, DISK, PEERS -> false;
         };
   }
@@ -679,7 +680,7 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   private boolean isDestination(LoadEstimate to, LoadEstimate from, String service) {
     return to != from
-        && !to.sample().hasFullLink()
+        && (from.isImpaired() || !to.sample().hasFullLink())
         && to.temperature() != Temperature.HOT
         && takesMoves(to, service)
         && predicted(to) < from.smoothedPressure();

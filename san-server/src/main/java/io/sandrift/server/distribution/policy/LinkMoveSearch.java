@@ -46,6 +46,13 @@ final class LinkMoveSearch {
   /** The same, once a server has begun to give sessions in this batch. */
   private static final double EVEN = 0.06;
 
+  /**
+   * The same, for a server whose sessions have all been free to move for a while, and have stayed.
+   * A difference near {@link #NOISE} would otherwise lead to a move whenever a sample overstates
+   * it, long after the hosts have their gain.
+   */
+  private static final double CLEAR = 0.4;
+
   /** From this share of its speed on, a link takes a session only to even out their numbers. */
   private static final double NEARLY_FULL = 0.75;
 
@@ -249,15 +256,24 @@ final class LinkMoveSearch {
     boolean hasCapacity =
         forecast.use(arriving.server()).busier() < NEARLY_FULL
             || forecast.hasFewerSessions(arriving.server(), source);
-    double minDifference = giving.contains(source) ? EVEN : NOISE;
+
     boolean isWorthwhile =
         hasCapacity
             && taken > settings.minBenefit()
             && before - after >= MIN_GAIN * taken
-            && forecast.use(arriving.server()).busier() < (1 - minDifference) * before;
+            && forecast.use(arriving.server()).busier() < (1 - minDifference(from)) * before;
     return isWorthwhile
         ? Optional.of(new Found(demand, from, to, before, after))
         : Optional.empty();
+  }
+
+  private double minDifference(LoadEstimate from) {
+    if (giving.contains(from.load().server())) {
+      return EVEN;
+    }
+    return from.isSteadySince(sampledAt.minus(settings.residence()).minus(MAX_BATCH))
+        ? CLEAR
+        : NOISE;
   }
 
   private static boolean hasSpaceForAHome(Sample server) {

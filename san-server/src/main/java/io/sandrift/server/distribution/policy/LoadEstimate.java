@@ -99,6 +99,8 @@ final class LoadEstimate {
   private int below;
   private int fullWindows;
   private Instant fullAt = Instant.EPOCH;
+  private int sessions;
+  private Instant steadySince;
   private Map<String, Double> weights = Map.of();
   private @Nullable Trial trial;
   private Instant heldUntil = Instant.EPOCH;
@@ -112,6 +114,7 @@ final class LoadEstimate {
    */
   LoadEstimate(AdaptiveRules rules, ServerLoad first, double pendingPressure, Instant now) {
     this.availableSince = now;
+    this.steadySince = now;
     this.rules = rules;
     this.load = first;
     this.measured = SampleWindow.of(first);
@@ -214,6 +217,10 @@ final class LoadEstimate {
     below = known && smoothedPressure < coldBelow ? below + 1 : 0;
     fullWindows = sample().hasFullLink() ? fullWindows + 1 : 0;
     fullAt = fullWindows > 0 ? now : fullAt;
+    if (sessions != load.sessions() || !isLimitedByLink()) {
+      steadySince = now;
+    }
+    sessions = load.sessions();
     isStuck &= smoothedPressure > mean && hasWaits();
     switch (temperature) {
       case NORMAL -> {
@@ -330,6 +337,11 @@ final class LoadEstimate {
    */
   boolean hadAFullLink(Instant now) {
     return now.isBefore(fullAt.plus(rules.smoothing().multipliedBy(4)));
+  }
+
+  /** Whether its link has limited equally many sessions since that time. */
+  boolean isSteadySince(Instant time) {
+    return steadySince.isBefore(time);
   }
 
   /** Whether that link has been full for some windows, or much busier than the other servers. */

@@ -2,13 +2,16 @@ package io.sandrift.server.monitoring.alert;
 
 import io.sandrift.load.link.Following;
 import io.sandrift.load.link.Link;
+import io.sandrift.load.link.LinkCost;
 import io.sandrift.load.link.SessionTraffic;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Says why a server's link stays full although sessions can move, and what to do. Does no I/O. */
@@ -17,18 +20,41 @@ final class FullLinkAdvice {
   /** A link that carries this share of the full one's traffic has no capacity to spare. */
   private static final double AS_BUSY = 0.75;
 
+  /** Hosts that move fewer bytes a second than one small block are idle. */
+  private static final double MIN_HOST_BYTES = 4096;
+
   private static final double MOST = 0.5;
   private static final double BYTES_PER_MEGABIT = 125_000;
 
   private FullLinkAdvice() {}
 
-  static String describe(Sample own, SystemLoad all) {
+  /** Empty if no host waits for the link, as during a rebuild or a backup of idle volumes. */
+  static Optional<String> describe(Sample own, SystemLoad all) {
+    if (all.alive().stream()
+        .map(ServerLoad::sample)
+        .noneMatch(its -> its != null && uses(its, own.server()))) {
+      return Optional.empty();
+    }
     Link link = Objects.requireNonNull(own.link());
-    return "the link of server %s is full at %d Mbit/s, and %s"
-        .formatted(
-            own.server(),
-            Math.round(link.traffic().busier() / BYTES_PER_MEGABIT),
-            why(own, link, all));
+    return Optional.of(
+        "the link of server %s is full at %d Mbit/s, and %s"
+            .formatted(
+                own.server(),
+                Math.round(link.traffic().busier() / BYTES_PER_MEGABIT),
+                why(own, link, all)));
+  }
+
+  /** Whether the sessions in a sample send data over a server's link. */
+  private static boolean uses(Sample sample, ServerId server) {
+    return sample.server().equals(server)
+        ? sample.bytesPerSecond() >= MIN_HOST_BYTES
+        : sample.clients().stream()
+            .map(SessionLoad::traffic)
+            .filter(Objects::nonNull)
+            .anyMatch(
+                its ->
+                    LinkCost.of(its, sample.server(), false).on(server, false).busier()
+                        >= MIN_HOST_BYTES);
   }
 
   private static String why(Sample own, Link link, SystemLoad all) {

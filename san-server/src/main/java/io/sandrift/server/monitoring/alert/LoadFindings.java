@@ -37,7 +37,8 @@ public final class LoadFindings {
     if (impairment != null) {
       findings.add(new Finding(AlertType.SERVER_IMPAIRED, describe(load.server(), impairment)));
     } else if (sample.hasFullLink()) {
-      findings.add(new Finding(AlertType.SATURATED, FullLinkAdvice.describe(sample, all)));
+      FullLinkAdvice.describe(sample, all)
+          .ifPresent(text -> findings.add(new Finding(AlertType.SATURATED, text)));
     } else if (load.pressure().value() > MAX_PRESSURE
         && load.pressure().largest().bottleneck() != Bottleneck.DISK) {
       findings.add(

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,7 +26,6 @@ class FullLinkAdviceTest {
   @CsvSource({
     "4, copies, 0, true, no other server admits hosts",
     "4, copies, 0.9, false, links are as busy",
-    "0, copies, 0, false, its own sessions cause little",
     "1, copies, 0, false, one session causes most",
     "4, primaries, 0, false, data wouldn't follow",
     "4, copies, 0, false, only the policy"
@@ -45,13 +45,35 @@ class FullLinkAdviceTest {
             });
   }
 
+  @Test
+  void aFullLinkThatNoHostUsesRaisesNoAlert() throws Exception {
+    ServerLoad full = server("a", 1, 0, "", false);
+    ServerLoad other = server("b", 0, 0, "", false);
+
+    assertThat(LoadFindings.of(full, SystemLoad.of(Instant.EPOCH, List.of(full, other)), 0))
+        .isEmpty();
+  }
+
+  @Test
+  void aFullLinkRaisesTheAlertIfAnotherServersSessionsNeedItsData() throws Exception {
+    ServerLoad full = server("a", 1, 0, "", false);
+    ServerLoad other = server("b", 0.5, 1, "nothing", false);
+
+    assertThat(LoadFindings.of(full, SystemLoad.of(Instant.EPOCH, List.of(full, other)), 0))
+        .singleElement()
+        .asString()
+        .contains("its own sessions cause little");
+  }
+
+  /** All sessions read volumes that are at server a. */
   private static ServerLoad server(
       String name, double share, int sessions, String following, boolean isDraining)
       throws Exception {
     String session =
         """
         {'session': 's', 'client': 'h', 'service': 'default', 'since': '2026-11-02T03:00:00Z',
-         'bytes': %d, 'traffic': {'following': '%s'}}"""
+         'bytes': %d, 'traffic': {'following': '%s', 'read': %1$d, 'copies': 1,
+         'led': {'a': 1}, 'held': {'a': 1}}}"""
             .formatted(SPEED / Math.max(1, sessions), following);
     String json =
         """
