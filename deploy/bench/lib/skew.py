@@ -1,7 +1,8 @@
 """One row of 'gain skew': twelve hosts crowd on one server of a cluster that 'cluster init' has made.
 
 Each host has a default volume of its own. Prints what the hosts get before and after the other servers
-admit them. Exits with 1 if they stay crowded, or an alert takes the full link for a fault.
+admit them. Exits with 1 if they get under 0.85 of what the links allow, if a host gets under half of
+the mean, or if an alert takes the full link for a fault.
 """
 # mypy: allow-untyped-calls
 
@@ -17,7 +18,7 @@ from pathlib import Path
 from machines import LIB, Machine, add_options, eventually, network, shell
 
 MBIT, HOSTS, VOLUME_BYTES = 80, 12, 24 << 20
-WINDOW_SECONDS = 5
+WINDOW_SECONDS, SETTLED_SECONDS = 5, 25
 HOST_NETWORK = "198.51.100"
 FALSE_ALERTS = {"ServerSlow", "ServerImpaired", "LinkFaulty"}
 
@@ -82,19 +83,19 @@ class CrowdedCluster:
     def moves(self) -> int:
         return sum(each["kind"] == "move" for each in self.first.get("assignments?limit=1000")["assignments"])
 
-    def host_bytes(self) -> int:
-        return sum(struct.unpack("q", Path(volume).read_bytes())[0] for volume in self.volumes)
+    def host_bytes(self) -> list[int]:
+        return [struct.unpack("q", Path(volume).read_bytes())[0] for volume in self.volumes]
 
     def measure(self, seconds: int, is_verbose: bool) -> list[float]:
         """The Mbit/s of all hosts in each window."""
         rates: list[float] = []
         for _ in range(seconds // WINDOW_SECONDS):
-            before, began = self.host_bytes(), time.monotonic()
+            before, began = sum(self.host_bytes()), time.monotonic()
             self.alerts |= {each["name"] for each in self.first.get("alerts")["alerts"]}
             if is_verbose and rates:
                 print(f"{rates[-1]:.0f} Mbit/s", self.places(), *sorted(self.alerts), file=sys.stderr)
             time.sleep(max(0, began + WINDOW_SECONDS - time.monotonic()))
-            rates.append(8e-6 * (self.host_bytes() - before) / (time.monotonic() - began))
+            rates.append(8e-6 * (sum(self.host_bytes()) - before) / (time.monotonic() - began))
         return rates
 
 
@@ -119,14 +120,21 @@ def main() -> bool:
         cluster.crowd(options.work)
         crowded = statistics.median(cluster.measure(30, options.verbose)[-3:])
         cluster.admit_everywhere()
-        rates = cluster.measure(options.seconds, options.verbose)
-        soon, settled = rates[20 // WINDOW_SECONDS], statistics.median(rates[-5:])
+        rates = cluster.measure(options.seconds - SETTLED_SECONDS, options.verbose)
+        before = cluster.host_bytes()
+        rates += cluster.measure(SETTLED_SECONDS, options.verbose)
+        moved = [now - then for now, then in zip(cluster.host_bytes(), before, strict=True)]
+        slowest = min(moved) / statistics.mean(moved)
+        soon, settled = rates[20 // WINDOW_SECONDS], statistics.median(rates[-SETTLED_SECONDS // WINDOW_SECONDS :])
         places, false_alerts = cluster.places(), sorted(cluster.alerts & FALSE_ALERTS)
-        is_well = min(places) >= 3 and not false_alerts
+        # On one link, each write enters two servers.
+        limit = len(machines) * MBIT / (2 if options.work == "write" and not is_apart else 1)
+        is_well = settled >= 0.85 * limit and slowest >= 0.5 and not false_alerts
         cells = [
             f"{'separate networks' if is_apart else 'one link'}, {options.work}s",
             *(f"{rate:.0f}" for rate in (crowded, soon, settled)),
             f"{settled / crowded:.1f}",
+            f"{slowest:.2f}",
             "/".join(map(str, places)),
             " ".join([f"{cluster.moves()} moves", *false_alerts, *([] if is_well else ["**failed**"])]),
         ]
