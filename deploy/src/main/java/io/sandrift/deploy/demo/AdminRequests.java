@@ -15,6 +15,7 @@ import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.api.monitoring.LoadView;
 import io.sandrift.volume.api.monitoring.ServerLoadView;
+import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -182,8 +183,8 @@ record AdminRequests(HostPort admin) {
 
   /** The server that takes the new hosts of this class, if its policy has chosen one. */
   Optional<String> intake(String serviceClass) throws IOException {
-    return Optional.ofNullable(
-        get("/v1/policies/" + serviceClass).at("/intake/server").textValue());
+    return Optional.ofNullable(get("/v1/policies/" + serviceClass, PolicyView.class).intake())
+        .map(PolicyView.Intake::server);
   }
 
   void setPolicy(String serviceClass, String json) throws IOException {

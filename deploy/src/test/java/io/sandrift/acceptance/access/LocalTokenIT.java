@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
+import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.files.LocalToken;
@@ -75,7 +76,8 @@ class LocalTokenIT {
     client()
         .putOnce(
             "/v1/volumes/once/access/open",
-            JsonNodeFactory.instance.objectNode().put("open", true));
+            JsonNodeFactory.instance.objectNode().put("open", true),
+            AccessView.class);
   }
 
   @Test

@@ -7,6 +7,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.ProblemView;
+import io.sandrift.volume.api.cluster.DemoView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -42,6 +44,7 @@ class AnswerRecordsTest {
   @Test
   void eachRecordIsPartOfAnAnswer() {
     assertThat(matching(type -> type.isRecord() && type.getPackageName().startsWith(RECORDS)))
+        .filteredOn(type -> type != ProblemView.class && type.getNestHost() != DemoView.class)
         .filteredOn(type -> type != OpenEnum.class && !comparison.reached().contains(type))
         .as("records that no @AnswerOf leads to")
         .isEmpty();

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * Converts between the records of answers and their JSON. A command may be older or newer than its
@@ -46,5 +47,19 @@ public final class AnswerJson {
       throw new IOException("it is no JSON object");
     }
     return MAPPER.treeToValue(answer, type);
+  }
+
+  /** The same as text, also for lists and maps. */
+  public static byte[] bytes(Object value) {
+    try {
+      return MAPPER.writeValueAsBytes(value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Decodes the output of {@link #bytes}. */
+  public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
+    return MAPPER.readValue(bytes, type);
   }
 }

@@ -1,10 +1,11 @@
 package io.sandrift.deploy.csi;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.deploy.linux.LinuxSystem;
 import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.users.CallerView;
+import io.sandrift.volume.api.volumes.QuotaView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.CommandFailure;
@@ -14,6 +15,7 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -83,19 +85,21 @@ final class CheckCommand implements Runnable {
 
   private void checkServer(AdminClient server, Set<String> clusters) {
     try {
-      JsonNode user = server.get("/v1/whoami");
-      clusters.add(server.get("/v1/quota").path("clusterId").asText());
-      boolean isAdmin = user.path("role").asText().equals("admin");
+      CallerView user = server.get("/v1/whoami", CallerView.class).value();
+      clusters.add(
+          Objects.requireNonNullElse(
+              server.get("/v1/quota", QuotaView.class).value().clusterId(), ""));
+      boolean isAdmin = user.role().equals("admin");
       add(
           server.toString(),
           isAdmin,
           "user '"
-              + user.path("name").asText()
+              + user.name()
               + "' "
               + (!isAdmin
                   ? "needs the role admin"
-                  : user.has("prefix")
-                      ? "has the prefix " + user.path("prefix").asText()
+                  : user.prefix() != null
+                      ? "has the prefix " + user.prefix()
                       : "may change all volumes; one with a prefix is safer"));
     } catch (CommandFailure failure) {
       add(server.toString(), false, String.valueOf(failure.getMessage()));

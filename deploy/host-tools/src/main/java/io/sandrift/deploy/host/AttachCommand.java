@@ -1,12 +1,12 @@
 package io.sandrift.deploy.host;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
+import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -165,13 +165,13 @@ final class AttachCommand extends HostVolumeCommand {
             ? ClusterVolume.of(volume.name, attachment, shared)
             : ClusterVolume.asHost(volume.name, token.cluster(), attachment.secret());
     volume.setup.requirePrograms(cluster.isKnownToBeMultipath(), formatName());
-    Optional<JsonNode> known =
+    Optional<AttachmentView> known =
         earlier.isEmpty()
             ? Optional.empty()
             : cluster
                 .attachmentOf(attachment.host())
                 .filter(
-                    each -> !cluster.isAsHost || each.path("state").asText().equals("attached"));
+                    each -> !cluster.isAsHost || each.state().is(AttachmentView.State.ATTACHED));
     Login before = attachment.login();
     if (before != null && known.isEmpty()) {
       // Another host may have written since, so this one's cache must not reach the volume.
@@ -181,22 +181,19 @@ final class AttachCommand extends HostVolumeCommand {
       requireSameUse(volume, known.get(), before);
     }
     volume.file.write(attachment);
-    JsonNode granted;
+    AttachmentView granted;
     if (!cluster.isAsHost) {
       granted =
           cluster.attach(
               attachment,
-              known.map(each -> each.path("exclusive").asBoolean()).orElse(!isShared),
-              known.map(each -> each.path("readOnly").asBoolean()).orElse(isReadOnly));
+              known.map(AttachmentView::exclusive).orElse(!isShared),
+              known.map(AttachmentView::readOnly).orElse(isReadOnly));
     } else if (known.isPresent()) {
       // Without an answer to the first request, other hosts may not be fenced yet.
       granted =
           before != null
               ? known.get()
-              : cluster.attach(
-                  attachment,
-                  known.get().path("exclusive").asBoolean(),
-                  known.get().path("readOnly").asBoolean());
+              : cluster.attach(attachment, known.get().exclusive(), known.get().readOnly());
       if (token != null) {
         tell(
             "Warning: this host had its attachment already, so the token wasn't used now. If it is a new one, it stays valid until it expires.");
@@ -211,15 +208,12 @@ final class AttachCommand extends HostVolumeCommand {
     }
     Login login = Login.of(granted);
     if (!login.multipath()
-        && granted.path("groupPortals").isEmpty()
+        && granted.addresses().groupPortals().isEmpty()
         && login.portals().size() > 1) {
       tell(
           "Warning: this host will depend on one server; for failover, give the cluster a group portal, or the volume --multipath.");
     }
-    Attachment allowed =
-        attachment
-            .with(login)
-            .withAdminUrls(granted.path("adminUrls").valueStream().map(JsonNode::asText).toList());
+    Attachment allowed = attachment.with(login).withAdminUrls(granted.addresses().adminUrls());
     volume.file.write(allowed);
     return allowed;
   }
@@ -228,7 +222,7 @@ final class AttachCommand extends HostVolumeCommand {
    * Redeems a one-time token. If it is refused, the attachment file is deleted, since it would make
    * later commands authenticate as the host.
    */
-  private JsonNode redeem(HostToken token, HostVolume volume, Attachment attachment)
+  private AttachmentView redeem(HostToken token, HostVolume volume, Attachment attachment)
       throws IOException {
     ClusterVolume cluster = ClusterVolume.asHost(volume.name, token.cluster(), token.bearer());
     try {
@@ -247,10 +241,10 @@ final class AttachCommand extends HostVolumeCommand {
   }
 
   /** A repeat without options keeps the earlier ones. */
-  private void requireSameUse(HostVolume volume, JsonNode known, @Nullable Login before) {
+  private void requireSameUse(HostVolume volume, AttachmentView known, @Nullable Login before) {
     Login now = Login.of(known);
     if ((isShared || isReadOnly || directory != null)
-        && (known.path("exclusive").asBoolean() == isShared || now.readOnly() != isReadOnly)) {
+        && (known.exclusive() == isShared || now.readOnly() != isReadOnly)) {
       throw detachFirst(volume, "is attached with another choice of --shared and --read-only");
     }
     if (before != null && before.multipath() != now.multipath()) {

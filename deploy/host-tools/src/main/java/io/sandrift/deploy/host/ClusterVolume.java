@@ -3,6 +3,8 @@ package io.sandrift.deploy.host;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
+import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
@@ -56,12 +58,13 @@ final class ClusterVolume {
   }
 
   /** Also empty if the volume is gone. */
-  Optional<JsonNode> attachmentOf(String host) {
+  Optional<AttachmentView> attachmentOf(String host) {
     try {
-      return ask(server -> server.get(path + "/attachments"))
-          .path("attachments")
-          .valueStream()
-          .filter(each -> each.path("host").asText().equals(host))
+      return ask(server -> server.get(path + "/attachments", AttachmentList.class))
+          .value()
+          .attachments()
+          .stream()
+          .filter(each -> each.host().equals(host))
           .findAny();
     } catch (CommandFailure failure) {
       boolean isAbsent =
@@ -76,19 +79,24 @@ final class ClusterVolume {
     }
   }
 
-  JsonNode attach(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
+  AttachmentView attach(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
     JsonNode request = request(attachment, isExclusive, isReadOnly);
-    return ask(server -> server.put(path + "/attachments/" + attachment.host(), request));
+    return ask(server ->
+            server.put(path + "/attachments/" + attachment.host(), request, AttachmentView.class))
+        .value();
   }
 
   /**
    * Attaches with a one-time token. The request is not retried automatically, because the retry
    * would be refused.
    */
-  JsonNode redeemToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
+  AttachmentView redeemToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
     JsonNode request = request(attachment, isExclusive, isReadOnly);
     try {
-      return ask(server -> server.putOnce(path + "/attachments/" + attachment.host(), request));
+      return ask(server ->
+              server.putOnce(
+                  path + "/attachments/" + attachment.host(), request, AttachmentView.class))
+          .value();
     } catch (CommandFailure failure) {
       if (failure.getCause() instanceof AdminClient.Refused refused && refused.status() == 401) {
         throw new CommandFailure(

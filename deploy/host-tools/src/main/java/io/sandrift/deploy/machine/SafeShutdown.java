@@ -5,6 +5,8 @@ import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.LocalServerView;
 import io.sandrift.volume.api.cluster.ServerList;
 import io.sandrift.volume.api.cluster.ServerView;
+import io.sandrift.volume.api.sessions.SessionList;
+import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.cluster.StopCheck;
@@ -23,11 +25,6 @@ final class SafeShutdown {
 
   /** A host has no session for a few seconds while it changes its server. */
   private static final Duration QUIET = Duration.ofSeconds(15);
-
-  /** What is needed of the answer to {@code GET /v1/sessions}. */
-  record Sessions(List<Session> sessions) {}
-
-  record Session(String address) {}
 
   private final AdminClient client;
   private final RestartLock restartLock;
@@ -66,8 +63,8 @@ final class SafeShutdown {
     } catch (CommandFailure e) {
       // The roster only adds the machines that run no server.
     }
-    return client.list("/v1/sessions", "sessions", Sessions.class).value().sessions().stream()
-        .map(Session::address)
+    return client.list("/v1/sessions", "sessions", SessionList.class).value().sessions().stream()
+        .map(SessionView::address)
         .anyMatch(machines::includes);
   }
 

@@ -1,7 +1,8 @@
 package io.sandrift.deploy.linux;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.access.AttachmentView;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -35,19 +36,15 @@ public record Login(
    * Reads the API's answer. Paths of a multipath volume need their own servers; a single path
    * follows the group portal.
    */
-  public static Login of(JsonNode attachment) {
-    boolean multipath = attachment.path("multipath").asBoolean();
-    JsonNode group = attachment.path("groupPortals");
+  public static Login of(AttachmentView attachment) {
+    List<String> group = attachment.addresses().groupPortals();
     return new Login(
-        attachment.path("initiator").asText(),
-        attachment.path("target").asText(),
-        attachment.path("wwid").asText(),
-        (multipath || group.isEmpty() ? attachment.path("portals") : group)
-            .valueStream()
-            .map(JsonNode::asText)
-            .toList(),
-        multipath,
-        attachment.path("readOnly").asBoolean(),
-        attachment.path("chapUser").asText());
+        attachment.initiator(),
+        attachment.target(),
+        attachment.wwid(),
+        attachment.multipath() || group.isEmpty() ? attachment.addresses().portals() : group,
+        attachment.multipath(),
+        attachment.readOnly(),
+        Objects.requireNonNullElse(attachment.chapUser(), ""));
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
@@ -90,7 +89,7 @@ public final class ClusterResource implements AdminResource {
 
     List<Member> members = status.members();
     RedundancyQuery.Poll begun = redundancies.poll();
-    Map<ServerId, PeerQueries.Reply> stores = usageQuery.stores();
+    Map<ServerId, PeerQueries.Reply<UsageQuery.Store>> stores = usageQuery.stores();
     RedundancyQuery.Poll survey = redundancies.afterHandOvers(begun);
     Optional<String> staleReason = coordination.trouble().or(survey::staleReason);
     staleReason.ifPresent(problems::add);
@@ -119,7 +118,8 @@ public final class ClusterResource implements AdminResource {
     List<String> notes = notes(volumes);
     members.stream()
         .flatMap(member -> Stream.ofNullable(stores.getOrDefault(member.id(), NOT_ASKED).view()))
-        .forEach(store -> store.path("diskNotes").forEach(note -> notes.add(note.asText())));
+        .flatMap(store -> Stream.ofNullable(store.diskNotes()))
+        .forEach(notes::addAll);
     Optional<EnsembleState> ensemble = coordination.ensemble();
     ensemble
         .filter(state -> state.spareVoters() == 0)
@@ -186,13 +186,16 @@ public final class ClusterResource implements AdminResource {
     }
   }
 
-  private static final PeerQueries.Reply NOT_ASKED =
-      new PeerQueries.Reply(null, "it joined while this was asked");
+  private static final PeerQueries.Reply<UsageQuery.Store> NOT_ASKED =
+      new PeerQueries.Reply<>(null, "it joined while this was asked");
 
   private ServerHealthView server(
-      Member member, PeerQueries.Reply reply, RedundancyQuery.Poll survey, List<String> problems) {
+      Member member,
+      PeerQueries.Reply<UsageQuery.Store> reply,
+      RedundancyQuery.Poll survey,
+      List<String> problems) {
     ServerId server = member.id();
-    JsonNode store = reply.view();
+    UsageQuery.Store store = reply.view();
     Health health;
     if (store == null) {
       problems.add(reply.missing());
@@ -213,17 +216,13 @@ public final class ClusterResource implements AdminResource {
         store == null ? null : usage(store));
   }
 
-  private static ServerHealthView.Usage usage(JsonNode store) {
+  private static ServerHealthView.Usage usage(UsageQuery.Store store) {
     return new ServerHealthView.Usage(
-        store.path("capacityBytes").asLong(),
-        store.path("allocatedBytes").asLong(),
-        store.path("sessions").asInt(),
-        store.has("deadDisks")
-            ? store.path("deadDisks").valueStream().map(JsonNode::asText).toList()
-            : null);
+        store.capacityBytes(), store.allocatedBytes(), store.sessions(), store.deadDisks());
   }
 
-  private static Health storeHealth(ServerId server, JsonNode store, List<String> problems) {
+  private static Health storeHealth(
+      ServerId server, UsageQuery.Store store, List<String> problems) {
     Health health = Health.OK;
     ServerHealthView.Usage usage = usage(store);
     Fullness fullness = new Fullness(usage.capacityBytes(), usage.allocatedBytes());
@@ -236,7 +235,7 @@ public final class ClusterResource implements AdminResource {
               + Math.round(100 * fullness.share())
               + " % of its space; delete or move something, or add a server");
     }
-    String damage = store.path("damage").asText();
+    String damage = store.damage();
     if (!damage.isEmpty()) {
       health = Health.DAMAGED;
       problems.add("server " + server + " " + damage);

@@ -1,8 +1,8 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.PeerQueries;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.volume.redundancy.RedundancyMessages;
@@ -16,20 +16,17 @@ import java.util.stream.Stream;
  * The names of the disks that are missing, hung or failed, as the servers have just reported them.
  * Does no I/O.
  *
- * @param byServer the disk names of each server; omits servers that didn't answer, or whose release
- *     doesn't report dead disks
+ * @param byServer the disk names of each server; omits servers that didn't answer
  */
 record DeadDisks(Map<String, List<String>> byServer) {
 
-  static DeadDisks in(Map<ServerId, PeerQueries.Reply> stores) {
+  static DeadDisks in(Map<ServerId, PeerQueries.Reply<UsageQuery.Store>> stores) {
     Map<String, List<String>> byServer = new TreeMap<>();
     stores.forEach(
         (server, reply) -> {
-          JsonNode store = reply.view();
-          if (store != null && store.has("deadDisks")) {
-            byServer.put(
-                server.value(),
-                store.path("deadDisks").valueStream().map(JsonNode::asText).toList());
+          UsageQuery.Store store = reply.view();
+          if (store != null && store.deadDisks() != null) {
+            byServer.put(server.value(), store.deadDisks());
           }
         });
     return new DeadDisks(byServer);

@@ -1,15 +1,16 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.cluster.DemoView;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -30,13 +31,13 @@ public record DemoResource(Path state, Path wish) implements AdminResource {
         .post("/v1/demo", Role.ADMIN, this::play);
   }
 
-  private JsonNode read() throws IOException {
-    return Json.MAPPER.readTree(state.toFile());
+  private DemoView read() throws IOException {
+    return AnswerJson.read(Files.readAllBytes(state), DemoView.class);
   }
 
   private void play(Exchange exchange) throws IOException {
     String scene = exchange.body("scene").text("scene");
-    List<String> offered = read().path("offers").findValuesAsText("scene");
+    List<String> offered = read().offers().stream().map(DemoView.Offer::scene).toList();
     if (offered.isEmpty()) {
       throw new Problem(409, "the demo is busy; wait for its scene to end, or start it anew");
     }

@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -14,12 +11,11 @@ import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskService;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.api.disks.DisksView.ClassSpace;
@@ -29,12 +25,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/disks}: lists, adds, drains and removes the disks of all servers. A change is
@@ -43,8 +40,32 @@ import java.util.function.Predicate;
 public final class DisksResource implements AdminResource {
   private static final String PATH = "/v1/disks";
   private static final String ONE = PATH + "/{server}/{name}";
-  private static final String TOPIC = "admin.disks";
+  private static final Topic<Order, DisksView> TOPIC =
+      PeerQueries.topic("admin.disks", Order.class, DisksView.class);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(25);
+
+  /**
+   * What a server is to do with its disks. Each action has only the arguments that it needs.
+   *
+   * @param name of the disk
+   */
+  record Order(
+      String action,
+      @Nullable Boolean directory,
+      @Nullable Boolean allowPlain,
+      @Nullable List<String> paths,
+      @Nullable String diskClass,
+      @Nullable Boolean acceptLoss,
+      @Nullable String name) {
+
+    static Order to(String action) {
+      return new Order(action, null, null, null, null, null, null);
+    }
+
+    Order of(String disk) {
+      return new Order(action, directory, allowPlain, paths, diskClass, acceptLoss, disk);
+    }
+  }
 
   private final ServerStatus status;
   private final PeerQueries peers;
@@ -58,7 +79,7 @@ public final class DisksResource implements AdminResource {
     this.status = status;
     this.peers = peers;
     this.disks = disks;
-    peers.serve(TOPIC, (from, question) -> AnswerJson.write(answer(question)));
+    peers.serve(TOPIC, (from, question) -> answer(question));
   }
 
   @Override
@@ -68,14 +89,10 @@ public final class DisksResource implements AdminResource {
         .get(PATH, Role.VIEWER, this::list)
         .get(PATH + "/needs", Role.ADMIN, this::needs)
         .post(PATH, Role.ADMIN, this::add)
-        .post(ONE + "/drain", Role.OPERATOR, exchange -> change(exchange, order("drain")))
+        .post(ONE + "/drain", Role.OPERATOR, exchange -> change(exchange, Order.to("drain")))
         .post(ONE + "/undrain", Role.OPERATOR, this::undrain)
         .post(ONE + "/class", Role.ADMIN, this::setClass)
         .post(ONE + "/remove", Role.ADMIN, this::remove);
-  }
-
-  private static ObjectNode order(String action) {
-    return JsonNodeFactory.instance.objectNode().put("action", action);
   }
 
   private void list(Exchange exchange) {
@@ -96,7 +113,7 @@ public final class DisksResource implements AdminResource {
     if (allowsPlain && !exchange.caller().role().covers(Role.ADMIN)) {
       throw new Problem(403, "only an admin may let a disk take copies without encryption");
     }
-    change(exchange, order("undrain").put("allowPlain", allowsPlain));
+    change(exchange, new Order("undrain", null, allowsPlain, null, null, null, null));
   }
 
   /**
@@ -113,20 +130,19 @@ public final class DisksResource implements AdminResource {
   }
 
   private DisksView all() {
-    Map<ServerId, PeerQueries.Reply> replies =
-        peers.askAll(status.running(), TOPIC, order("list"), UsageQuery.TIMEOUT);
+    Map<ServerId, PeerQueries.Reply<DisksView>> replies =
+        peers.askAll(status.running(), TOPIC, Order.to("list"), UsageQuery.TIMEOUT);
     Map<String, List<DiskView>> byServer = new TreeMap<>();
     disks.ofAllServers().forEach((server, list) -> byServer.put(server, unknown(server, list)));
     byServer.keySet().removeIf(server -> isRemoved.test(new ServerId(server)));
     replies.forEach(
         (server, reply) -> {
           if (reply.view() != null) {
-            byServer.put(
-                server.value(), GatheredReplies.read(reply.view(), DisksView.class).disks());
+            byServer.put(server.value(), reply.view().disks());
           }
         });
     List<DiskView> all = byServer.values().stream().flatMap(List::stream).toList();
-    return new DisksView(null, all, byClass(all), GatheredReplies.from(replies).missingServers());
+    return new DisksView(null, all, byClass(all), GatheredReplies.from(replies).missing());
   }
 
   private static List<ClassSpace> byClass(List<DiskView> disks) {
@@ -159,14 +175,15 @@ public final class DisksResource implements AdminResource {
         || !paths.stream().allMatch(path -> path.startsWith("/") && path.indexOf(0) < 0)) {
       throw new Problem(422, "paths must name at least one mount point, and begin with '/'");
     }
-    ObjectNode order =
-        order("add")
-            .put("directory", body.bool("directory", false))
-            .put("allowPlain", body.bool("allowPlain", false))
-            .set("paths", Views.names(paths));
-    if (body.has("diskClass")) {
-      order.put("diskClass", diskClass(body));
-    }
+    Order order =
+        new Order(
+            "add",
+            body.bool("directory", false),
+            body.bool("allowPlain", false),
+            paths,
+            body.has("diskClass") ? diskClass(body) : null,
+            null,
+            null);
     exchange.answer(
         peers.ask(
             running(body.text("server", status.self().id().value())),
@@ -176,7 +193,9 @@ public final class DisksResource implements AdminResource {
   }
 
   private void setClass(Exchange exchange) {
-    change(exchange, order("class").put("diskClass", diskClass(exchange.body("diskClass"))));
+    change(
+        exchange,
+        new Order("class", null, null, null, diskClass(exchange.body("diskClass")), null, null));
   }
 
   private String diskClass(RequestBody body) {
@@ -184,17 +203,16 @@ public final class DisksResource implements AdminResource {
   }
 
   private void remove(Exchange exchange) {
-    change(
-        exchange,
-        order("remove").put("acceptLoss", exchange.body("acceptLoss").bool("acceptLoss", false)));
+    boolean acceptsLoss = exchange.body("acceptLoss").bool("acceptLoss", false);
+    change(exchange, new Order("remove", null, null, null, null, acceptsLoss, null));
   }
 
-  private void change(Exchange exchange, ObjectNode order) {
+  private void change(Exchange exchange, Order order) {
     exchange.answer(
         peers.ask(
             running(exchange.path("server")),
             TOPIC,
-            order.put("name", exchange.path("name")),
+            order.of(exchange.path("name")),
             CHANGE_TIMEOUT));
   }
 
@@ -211,9 +229,10 @@ public final class DisksResource implements AdminResource {
                         + "' is running; 'sandrift server list' shows them"));
   }
 
-  private DisksView answer(JsonNode order) {
-    String name = order.path("name").asText();
-    if (order.has("name") && !disks.has(name)) {
+  private DisksView answer(Order order) {
+    String name = Objects.requireNonNullElse(order.name(), "");
+    boolean allowsPlain = Boolean.TRUE.equals(order.allowPlain());
+    if (order.name() != null && !disks.has(name)) {
       throw new Problem(
           404,
           "there is no disk '%s:%s'; 'sandrift disk list' shows them"
@@ -221,22 +240,19 @@ public final class DisksResource implements AdminResource {
     }
     List<String> lostVolumes = null;
     try {
-      switch (order.path("action").asText()) {
-        case "add" -> {
-          List<Path> paths = new ArrayList<>();
-          order.path("paths").forEach(path -> paths.add(Path.of(path.asText())));
-          disks.add(
-              paths,
-              order.path("directory").asBoolean(),
-              order.path("diskClass").textValue(),
-              order.path("allowPlain").asBoolean());
-        }
-        case "class" -> disks.setClass(name, order.path("diskClass").asText());
+      switch (order.action()) {
+        case "add" ->
+            disks.add(
+                Objects.requireNonNull(order.paths()).stream().map(Path::of).toList(),
+                Boolean.TRUE.equals(order.directory()),
+                order.diskClass(),
+                allowsPlain);
+        case "class" -> disks.setClass(name, Objects.requireNonNull(order.diskClass()));
         case "drain" -> disks.drain(name);
-        case "undrain" -> disks.undrain(name, order.path("allowPlain").asBoolean());
+        case "undrain" -> disks.undrain(name, allowsPlain);
         case "remove" ->
             lostVolumes =
-                disks.remove(name, order.path("acceptLoss").asBoolean()).stream()
+                disks.remove(name, Boolean.TRUE.equals(order.acceptLoss())).stream()
                     .map(Object::toString)
                     .toList();
         default -> {}

@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
@@ -14,12 +12,12 @@ import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.repair.ComparisonReport;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DamageReport;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.store.scrub.ScrubProgress;
-import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.scrub.ScrubView;
 import io.sandrift.volume.api.scrub.ServerScrubView;
@@ -31,7 +29,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/scrub}: starts a scrub, which verifies all stored blocks and compares replicas,
@@ -40,8 +40,15 @@ import java.util.function.Supplier;
 public final class ScrubResource implements AdminResource {
 
   private static final String PATH = "/v1/scrub";
-  private static final String TOPIC = "admin.scrub";
+  private static final Topic<Order, ServerScrubView> TOPIC =
+      PeerQueries.topic("admin.scrub", Order.class, ServerScrubView.class);
   private static final long MIN_RATE = 1 << 20;
+
+  /**
+   * Asks for a server's progress, and may begin a scrub first. Its fields are null if it doesn't.
+   */
+  record Order(
+      @Nullable Boolean begin, @Nullable Long bytesPerSecond, @Nullable Boolean keepPrimary) {}
 
   private final ServerStatus status;
   private final PeerQueries peers;
@@ -61,7 +68,7 @@ public final class ScrubResource implements AdminResource {
     this.scrubber = scrubber;
     this.damage = damage;
     this.comparer = comparer;
-    peers.serve(TOPIC, (from, question) -> AnswerJson.write(answer(question)));
+    peers.serve(TOPIC, (from, question) -> answer(question));
   }
 
   @Override
@@ -73,8 +80,7 @@ public final class ScrubResource implements AdminResource {
   }
 
   private void show(Exchange exchange) {
-    exchange.answer(
-        ask(exchange.parameter("server").orElse(""), JsonNodeFactory.instance.objectNode()));
+    exchange.answer(ask(exchange.parameter("server").orElse(""), new Order(null, null, null)));
   }
 
   private void begin(Exchange exchange) {
@@ -84,19 +90,13 @@ public final class ScrubResource implements AdminResource {
       throw new Problem(422, "the rate is " + rate + " bytes a second; give 1MiB or more");
     }
     exchange.answer(
-        ask(
-            body.text("server", ""),
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("begin", true)
-                .put("bytesPerSecond", rate)
-                .put("keepPrimary", body.bool("keepPrimary", false))));
+        ask(body.text("server", ""), new Order(true, rate, body.bool("keepPrimary", false))));
   }
 
   /**
    * @param server empty for all
    */
-  private ScrubView ask(String server, JsonNode question) {
+  private ScrubView ask(String server, Order question) {
     List<Member> members =
         status.members().stream()
             .filter(member -> server.isEmpty() || member.id().value().equals(server))
@@ -106,17 +106,17 @@ public final class ScrubResource implements AdminResource {
           404, "no server '" + server + "' is running; 'sandrift server list' shows them");
     }
     List<ServerId> asked = members.stream().map(Member::id).toList();
-    GatheredReplies all =
+    GatheredReplies<ServerScrubView> all =
         GatheredReplies.from(peers.askAll(asked, TOPIC, question, UsageQuery.TIMEOUT));
-    return new ScrubView(all.views(ServerScrubView.class), all.missingServers());
+    return new ScrubView(all.views(), all.missing());
   }
 
-  private ServerScrubView answer(JsonNode question) {
-    if (question.path("begin").asBoolean()) {
-      if (question.path("keepPrimary").asBoolean()) {
+  private ServerScrubView answer(Order question) {
+    if (Boolean.TRUE.equals(question.begin())) {
+      if (Boolean.TRUE.equals(question.keepPrimary())) {
         comparer.keepPrimaryOnce();
       }
-      scrubber.begin(question.path("bytesPerSecond").asLong());
+      scrubber.begin(Objects.requireNonNullElse(question.bytesPerSecond(), 0L));
     }
     // Read in this order, so that a finished pass is reported with all its findings.
     ScrubProgress progress = scrubber.progress();

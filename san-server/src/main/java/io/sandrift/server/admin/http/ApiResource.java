@@ -2,6 +2,7 @@ package io.sandrift.server.admin.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.monitoring.HealthView;
 
 /**
  * Serves the admin API's entry points: the index of links at {@code /v1}, the OpenAPI document, and
@@ -17,12 +18,9 @@ final class ApiResource implements AdminResource {
     routes
         .link("openapi", "/v1/openapi.json")
         .link("health", "/health")
-        .get("/v1", Role.ANYONE, exchange -> exchange.answer(links))
-        .get("/v1/openapi.json", Role.ANYONE, exchange -> exchange.answer(document))
-        .get(
-            "/health",
-            Role.ANYONE,
-            exchange -> exchange.answer(JsonNodeFactory.instance.objectNode().put("status", "up")));
+        .get("/v1", Role.ANYONE, exchange -> exchange.answerJson(links))
+        .get("/v1/openapi.json", Role.ANYONE, exchange -> exchange.answerJson(document))
+        .get("/health", Role.ANYONE, exchange -> exchange.answer(new HealthView("up", null, null)));
   }
 
   /**

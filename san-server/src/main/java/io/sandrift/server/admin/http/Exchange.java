@@ -354,16 +354,16 @@ public final class Exchange {
   }
 
   public void answer(int status, Record view) {
-    answer(status, AnswerJson.write(view));
+    send(status, AnswerJson.write(view));
   }
 
-  /** Answers 200. */
-  public void answer(JsonNode view) {
-    answer(200, view);
+  /** Answers 200 with the API's description of itself, which has no record. */
+  void answerJson(JsonNode view) {
+    send(200, view);
   }
 
   /** Answers in JSON, or in YAML if the caller prefers that. */
-  public void answer(int status, JsonNode view) {
+  private void send(int status, JsonNode view) {
     if (includedQuery != null) {
       included = view;
       return;
@@ -379,12 +379,8 @@ public final class Exchange {
             context.res().getHeader("Location")));
   }
 
-  public void accepted(String operation, Record view) {
-    accepted(operation, AnswerJson.write(view));
-  }
-
   /** Answers 202: the work continues, and can be watched as the given operation. */
-  public void accepted(String operation, JsonNode view) {
+  public void accepted(String operation, Record view) {
     context.header("Location", Operation.path(operation));
     answer(202, view);
   }
@@ -394,12 +390,8 @@ public final class Exchange {
     return Optional.ofNullable(context.header("Prefer")).orElse("").contains("respond-async");
   }
 
-  public void created(String location, Record view) {
-    created(location, AnswerJson.write(view));
-  }
-
   /** Answers 201 with the location of the created resource. */
-  public void created(String location, JsonNode view) {
+  public void created(String location, Record view) {
     context.header("Location", location);
     answer(201, view);
   }

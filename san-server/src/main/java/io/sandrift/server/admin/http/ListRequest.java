@@ -1,15 +1,6 @@
 package io.sandrift.server.admin.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.listing.Slice;
-import java.util.function.Function;
-
-/**
- * The search, sort and paging parameters of a request for a list. Also builds the response format
- * that all such lists share.
- */
+/** The search, sort and paging parameters of a request for a list. */
 public record ListRequest(String search, String sort, String after, int offset, int limit) {
   private static final int MAX_OFFSET = 999_999_999;
 
@@ -26,16 +17,5 @@ public record ListRequest(String search, String sort, String after, int offset, 
   /** The most names that an answer may give in each of its lists of volumes; all unless asked. */
   public static int maxNames(Exchange exchange) {
     return exchange.number("names", 0, Page.MAX_SIZE, Integer.MAX_VALUE);
-  }
-
-  /**
-   * @param total how many match, on all pages
-   */
-  public static <T> ObjectNode answer(
-      String name, Slice<T> slice, int total, Function<T, JsonNode> view) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    slice.elements().stream().map(view).forEach(answer.putArray(name)::add);
-    answer.put("total", total);
-    return slice.next().isEmpty() ? answer : answer.put("next", slice.next());
   }
 }

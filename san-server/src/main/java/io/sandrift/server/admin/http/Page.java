@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.listing.Order;
 import io.sandrift.volume.listing.Slice;
 import java.util.List;
@@ -22,17 +20,6 @@ public record Page(String after, int limit) {
 
   /** The most that a request may ask for. */
   public static final int MAX_SIZE = 5000;
-
-  /**
-   * The answer {@code {"<name>": [...], "total": 12, "next": "..."}}.
-   *
-   * @param sorted all elements in the order of their keys
-   * @param key unique
-   */
-  public <T> ObjectNode of(
-      String name, List<T> sorted, Function<T, String> key, Function<T, JsonNode> view) {
-    return ListRequest.answer(name, slice(sorted, key), sorted.size(), view);
-  }
 
   /**
    * The elements of this page.

@@ -1,9 +1,9 @@
 package io.sandrift.server.admin.http;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.HttpStatus;
 import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.ProblemView;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
@@ -115,17 +115,16 @@ public final class Problem extends RuntimeException {
 
   /** The body of an answer of {@link #CONTENT_TYPE}. */
   byte[] body() {
-    return (view() + "\n").getBytes(StandardCharsets.UTF_8);
+    return (AnswerJson.write(view()) + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
   /** The problem in the JSON form of RFC 9457. */
-  public ObjectNode view() {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("type", TYPES + type)
-        .put("title", HttpStatus.forStatus(status).getMessage())
-        .put("status", status)
-        .put("detail", String.valueOf(getMessage()));
+  public ProblemView view() {
+    return new ProblemView(
+        TYPES + type,
+        HttpStatus.forStatus(status).getMessage(),
+        status,
+        String.valueOf(getMessage()));
   }
 
   /** {@code not-found} for 404. */

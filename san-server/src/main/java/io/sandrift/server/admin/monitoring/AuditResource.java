@@ -11,17 +11,20 @@ import io.sandrift.server.admin.http.RouteTitles;
 import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.forward.AuditCopies;
 import io.sandrift.server.monitoring.audit.forward.AuditCoverage;
 import io.sandrift.server.monitoring.audit.forward.ReplacedLogs;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.audit.AuditEntryView;
 import io.sandrift.volume.api.audit.AuditView;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -42,12 +45,42 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuditResource implements AdminResource {
 
-  private static final String TOPIC = "admin.audit";
+  private static final Topic<Search, Found> TOPIC =
+      PeerQueries.topic("admin.audit", Search.class, Found.class);
   private static final int DEFAULT_ENTRIES = 100;
   private static final int MAX_ENTRIES = 1000;
 
-  /** Release 0.8 answers with a {@link Found} only if a request has this field. */
-  private static final String WITH_COPIES = "withCopies";
+  /**
+   * An {@link AuditQuery} as it is sent.
+   *
+   * @param withCopies always true, since a server of 0.8 otherwise answers in an older form
+   */
+  record Search(
+      String kinds,
+      String user,
+      String action,
+      String volume,
+      Instant since,
+      Instant until,
+      int limit,
+      boolean withCopies) {
+
+    static Search of(AuditQuery query) {
+      return new Search(
+          String.join(",", Views.texts(query.kinds())),
+          query.user(),
+          query.action(),
+          query.volume(),
+          query.since(),
+          query.until(),
+          query.limit(),
+          true);
+    }
+
+    AuditQuery query() {
+      return new AuditQuery(AuditKind.parse(kinds), user, action, volume, since, until, limit);
+    }
+  }
 
   /**
    * One server's entries, including those in its copies of other servers' logs.
@@ -85,7 +118,7 @@ public final class AuditResource implements AdminResource {
     this.status = Objects.requireNonNull(status);
     this.peers = Objects.requireNonNull(peers);
     this.clock = clock;
-    peers.serve(TOPIC, (from, question) -> own(question));
+    peers.serve(TOPIC, (from, question) -> own(question.query()));
   }
 
   @Override
@@ -105,16 +138,11 @@ public final class AuditResource implements AdminResource {
             exchange.time("since").orElse(Instant.EPOCH),
             exchange.time("until").orElse(Instant.MAX),
             exchange.number("limit", 1, MAX_ENTRIES, DEFAULT_ENTRIES));
-    GatheredReplies gathered =
-        GatheredReplies.ask(status, peers, TOPIC, query.encode().put(WITH_COPIES, true));
-    List<Found> found =
-        gathered.views().stream().map(reply -> GatheredReplies.read(reply, Found.class)).toList();
+    GatheredReplies<Found> gathered = GatheredReplies.ask(status, peers, TOPIC, Search.of(query));
+    List<Found> found = gathered.views();
     List<AuditEntryView> entries =
         query.choose(found.stream().flatMap(each -> each.entries().stream())).stream()
-            .map(
-                entry ->
-                    GatheredReplies.read(
-                        AuditJson.described(entry, titles::of), AuditEntryView.class))
+            .map(entry -> view(AuditJson.described(entry, titles::of)))
             .toList();
     // A full result ends at its oldest entry, so earlier gaps don't matter.
     Instant since =
@@ -130,9 +158,9 @@ public final class AuditResource implements AdminResource {
   }
 
   private Map<MissingServer, Instant> absent(
-      AuditQuery query, Instant since, GatheredReplies gathered) {
+      AuditQuery query, Instant since, GatheredReplies<Found> gathered) {
     Map<MissingServer, Instant> absent = new LinkedHashMap<>();
-    gathered.missingServers().forEach(server -> absent.put(server, clock.instant()));
+    gathered.missing().forEach(server -> absent.put(server, clock.instant()));
     if (needsEveryLog(query)) {
       goneSince
           .apply(since)
@@ -154,17 +182,23 @@ public final class AuditResource implements AdminResource {
     return query.kinds().contains(AuditKind.CHANGE) || query.kinds().contains(AuditKind.LOGIN);
   }
 
-  private JsonNode own(JsonNode question) throws IOException {
-    AuditQuery query = AuditQuery.decode(question);
+  private static AuditEntryView view(JsonNode entry) {
+    try {
+      return AnswerJson.read(entry, AuditEntryView.class);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Found own(AuditQuery query) throws IOException {
     List<JsonNode> own = log.newest(query);
     // A copy is listed before it is searched, so that the entries are as complete as it says.
     List<AuditView.Copy> kept = copies.list();
     Map<String, Instant> completeLogs = copies.completeLogs();
-    return AnswerJson.write(
-        new Found(
-            query.choose(Stream.concat(own.stream(), copies.search(query).stream())),
-            kept,
-            completeLogs));
+    return new Found(
+        query.choose(Stream.concat(own.stream(), copies.search(query).stream())),
+        kept,
+        completeLogs);
   }
 
   private static Set<AuditKind> kinds(Exchange exchange) {

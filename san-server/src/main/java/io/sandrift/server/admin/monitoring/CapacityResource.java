@@ -1,15 +1,12 @@
 package io.sandrift.server.admin.monitoring;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.disks.DiskCompression;
 import io.sandrift.server.monitoring.trend.Capacity;
@@ -17,7 +14,7 @@ import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.Forecast;
 import io.sandrift.server.monitoring.trend.Space;
 import io.sandrift.server.monitoring.trend.WritableSpace;
-import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.monitoring.CapacityView;
 import io.sandrift.volume.api.monitoring.CapacityView.Growth;
@@ -39,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * server will be full.
  */
 public final class CapacityResource implements AdminResource {
-  private static final String TOPIC = "admin.forecast";
+  private static final Topic<PeerQueries.Nothing, ServerForecast> TOPIC =
+      PeerQueries.topic("admin.forecast", PeerQueries.Nothing.class, ServerForecast.class);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -75,7 +73,7 @@ public final class CapacityResource implements AdminResource {
     this.savedBytes = savedBytes;
     this.forecasters = forecasters;
     this.peers = peers;
-    peers.serve(TOPIC, (from, question) -> AnswerJson.write(ownForecast()));
+    peers.serve(TOPIC, (from, question) -> ownForecast());
   }
 
   @Override
@@ -86,17 +84,18 @@ public final class CapacityResource implements AdminResource {
   private void show(Exchange exchange) {
     long moreBytes = moreBytes(exchange);
     Map<ServerId, Space> spaces = capacity.servers();
-    Map<ServerId, PeerQueries.Reply> forecasts =
-        peers.askAll(forecasters.get(), TOPIC, JsonNodeFactory.instance.objectNode(), TIMEOUT);
+    Map<ServerId, PeerQueries.Reply<ServerForecast>> forecasts =
+        peers.askAll(forecasters.get(), TOPIC, new PeerQueries.Nothing(), TIMEOUT);
     List<CapacityView.Server> servers = new ArrayList<>();
     List<MissingServer> missing = new ArrayList<>();
     spaces.forEach(
         (id, space) -> {
-          PeerQueries.Reply reply =
-              forecasts.getOrDefault(id, new PeerQueries.Reply(null, "server " + id + " is down"));
+          PeerQueries.Reply<ServerForecast> reply =
+              forecasts.getOrDefault(
+                  id, new PeerQueries.Reply<>(null, "server " + id + " is down"));
           ServerForecast forecast = ServerForecast.UNKNOWN;
-          if (reply.view() instanceof ObjectNode answered) {
-            forecast = GatheredReplies.read(answered, ServerForecast.class);
+          if (reply.view() != null) {
+            forecast = reply.view();
           } else {
             missing.add(new MissingServer(id.value(), reply.missing()));
           }

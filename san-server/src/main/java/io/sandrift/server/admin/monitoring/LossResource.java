@@ -1,9 +1,5 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -13,6 +9,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskService;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.monitoring.LossView;
@@ -31,11 +28,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/capacity/without/{part}}: predicts the effect of losing a server, a disk or a
@@ -43,8 +43,39 @@ import java.util.function.Supplier;
  * lost copies.
  */
 public final class LossResource implements AdminResource {
-  private static final String TOPIC = "admin.disk-contents";
+  private static final Topic<DiskName, Contents> TOPIC =
+      PeerQueries.topic("admin.disk-contents", DiskName.class, Contents.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  record DiskName(String disk) {}
+
+  record DiskSpace(long capacityBytes, long usedBytes) {}
+
+  /**
+   * What one disk holds, and the space of its server's other disks.
+   *
+   * @param partitions by lineage; null, like the two sizes, if the server has no such disk
+   */
+  record Contents(
+      List<DiskSpace> otherDisks,
+      @Nullable Long usedBytes,
+      @Nullable Long capacityBytes,
+      @Nullable Map<String, List<Integer>> partitions) {
+    static final Contents NONE = new Contents(List.of(), null, null, null);
+
+    /** What the disk's loss adds to its server's figures. */
+    Fullness negated() {
+      return new Fullness(
+          -Objects.requireNonNullElse(capacityBytes, 0L),
+          -Objects.requireNonNullElse(usedBytes, 0L));
+    }
+
+    List<Integer> partitionsOf(VolumeId lineage) {
+      return partitions == null
+          ? List.of()
+          : partitions.getOrDefault(lineage.toString(), List.of());
+    }
+  }
 
   private final Supplier<ClusterFacts> survey;
   private final Supplier<PlacementTopology> topology;
@@ -69,7 +100,7 @@ public final class LossResource implements AdminResource {
     this.catalogCache = catalogCache;
     this.disks = disks;
     this.peers = peers;
-    peers.serve(TOPIC, (from, question) -> contents(question.path("disk").asText()));
+    peers.serve(TOPIC, (from, question) -> contents(question.disk()));
   }
 
   @Override
@@ -85,8 +116,7 @@ public final class LossResource implements AdminResource {
     // A server stops without its data directory.
     ServerId diskless =
         isDisk && !names[1].equals(DiskList.DATA_DIRECTORY) ? new ServerId(names[0]) : null;
-    JsonNode disk =
-        diskless == null ? JsonNodeFactory.instance.objectNode() : ask(diskless, names[1]);
+    Contents disk = diskless == null ? Contents.NONE : ask(diskless, names[1]);
     Set<ServerId> lost = diskless == null ? named(before, isDisk ? names[0] : part) : Set.of();
 
     ClusterFacts facts = survey.get();
@@ -96,19 +126,17 @@ public final class LossResource implements AdminResource {
     ClusterSpace space = facts.spaceOf(left);
     ClusterSpace.Server its = diskless == null ? null : space.servers().get(diskless);
     if (diskless != null && its != null) {
-      Fullness gone =
-          new Fullness(-disk.path("capacityBytes").asLong(), -disk.path("usedBytes").asLong());
+
       space =
           space.with(
-              diskless, new ClusterSpace.Server(its.fullness().and(gone), its.promisedBytes()));
+              diskless,
+              new ClusterSpace.Server(its.fullness().and(disk.negated()), its.promisedBytes()));
     }
 
     List<LossForecast.Stored> stored = new ArrayList<>();
     for (VolumeFacts volume : facts.volumes()) {
       Map<Integer, ServerId> onDisk = new HashMap<>();
-      disk.path("partitions")
-          .path(volume.id().toString())
-          .forEach(p -> onDisk.put(p.asInt(), diskless));
+      disk.partitionsOf(volume.id()).forEach(p -> onDisk.put(p, diskless));
       List<Long> bytes = volume.partitions().stream().map(PartitionFacts::usedBytes).toList();
       var members = catalogCache.volumesOf(volume.id());
       catalogCache
@@ -121,13 +149,12 @@ public final class LossResource implements AdminResource {
                           LineageSpec.of(members), map.unpack(), bytes, onDisk)));
     }
     Map<ServerId, List<Fullness>> disksLeft = classes.disksAt(space.servers().keySet());
-    if (diskless != null && disk.has("otherDisks")) {
-      List<Fullness> others = new ArrayList<>();
-      for (JsonNode other : disk.path("otherDisks")) {
-        others.add(
-            new Fullness(other.path("capacityBytes").asLong(), other.path("usedBytes").asLong()));
-      }
-      disksLeft.put(diskless, others);
+    if (diskless != null) {
+      disksLeft.put(
+          diskless,
+          disk.otherDisks().stream()
+              .map(other -> new Fullness(other.capacityBytes(), other.usedBytes()))
+              .toList());
     }
     LossForecast forecast = new LossForecast(stored, after, space, disksLeft);
     exchange.answer(
@@ -162,22 +189,16 @@ public final class LossResource implements AdminResource {
     return zone;
   }
 
-  private JsonNode ask(ServerId server, String disk) {
-    PeerQueries.Reply reply =
-        peers
-            .askAll(
-                List.of(server),
-                TOPIC,
-                JsonNodeFactory.instance.objectNode().put("disk", disk),
-                TIMEOUT)
-            .get(server);
-    JsonNode view = reply == null ? null : reply.view();
+  private Contents ask(ServerId server, String disk) {
+    PeerQueries.Reply<Contents> reply =
+        peers.askAll(List.of(server), TOPIC, new DiskName(disk), TIMEOUT).get(server);
+    Contents view = reply == null ? null : reply.view();
     if (view == null) {
       throw new Problem(
           503,
           "server " + server + " doesn't say what is on its disks; is it running, and upgraded?");
     }
-    if (!view.has("partitions")) {
+    if (view.partitions() == null) {
       throw new Problem(
           404,
           "server %s has no disk '%s'; 'sandrift disk list' shows them"
@@ -187,32 +208,31 @@ public final class LossResource implements AdminResource {
   }
 
   /** Has no partitions if this server has no such disk. */
-  private JsonNode contents(String name) {
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    ArrayNode others = view.putArray("otherDisks");
+  private Contents contents(String name) {
+    List<DiskSpace> others = new ArrayList<>();
+    DiskView named = null;
     for (DiskView disk : disks.statuses()) {
-      if (!disk.name().equals(name) && disk.state().is(DiskView.State.OK)) {
-        others
-            .addObject()
-            .put("capacityBytes", disk.capacityBytes())
-            .put("usedBytes", disk.fullness().usedBytes());
-      } else if (disk.name().equals(name)) {
-        long used = disk.fullness().usedBytes();
-        view.put("usedBytes", used)
-            .put("capacityBytes", disk.state().is(DiskView.State.OK) ? disk.capacityBytes() : used);
-        ObjectNode partitions = view.putObject("partitions");
-        for (LineageSpec lineage : LineageSpec.allOf(catalogCache.volumes())) {
-          disks.sharesOf(lineage.id()).stream()
-              .filter(share -> share.disk().equals(name))
-              .forEach(
-                  share ->
-                      share
-                          .partitions()
-                          .forEach(partitions.putArray(lineage.id().toString())::add));
-        }
+      if (disk.name().equals(name)) {
+        named = disk;
+      } else if (disk.state().is(DiskView.State.OK)) {
+        others.add(new DiskSpace(disk.capacityBytes(), disk.fullness().usedBytes()));
       }
     }
-    return view;
+    if (named == null) {
+      return new Contents(others, null, null, null);
+    }
+    Map<String, List<Integer>> partitions = new LinkedHashMap<>();
+    for (LineageSpec lineage : LineageSpec.allOf(catalogCache.volumes())) {
+      disks.sharesOf(lineage.id()).stream()
+          .filter(share -> share.disk().equals(name))
+          .forEach(share -> partitions.put(lineage.id().toString(), share.partitions()));
+    }
+    long used = named.fullness().usedBytes();
+    return new Contents(
+        others,
+        used,
+        named.state().is(DiskView.State.OK) ? named.capacityBytes() : used,
+        partitions);
   }
 
   private static List<LossView.Server> servers(LossForecast forecast, ClusterSpace space) {

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.monitoring;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
@@ -12,9 +11,10 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.support.ServerReport;
-import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.monitoring.ServerLogView;
 import io.sandrift.volume.api.monitoring.ServerSettingsView;
+import io.sandrift.volume.api.monitoring.ServerUsageView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +25,12 @@ import java.util.function.Supplier;
  * support report. That server removes the secrets before it answers.
  */
 public final class ServerReportResource implements AdminResource {
-  private static final String USAGE = "admin.usage";
-  private static final String SETTINGS = "admin.settings";
-  private static final String LOG = "admin.log";
+  private static final Topic<PeerQueries.Nothing, ServerUsageView> USAGE =
+      PeerQueries.topic("admin.usage", PeerQueries.Nothing.class, ServerUsageView.class);
+  private static final Topic<PeerQueries.Nothing, ServerSettingsView> SETTINGS =
+      PeerQueries.topic("admin.settings", PeerQueries.Nothing.class, ServerSettingsView.class);
+  private static final Topic<PeerQueries.Nothing, ServerLogView> LOG =
+      PeerQueries.topic("admin.log", PeerQueries.Nothing.class, ServerLogView.class);
   private static final int MAX_LOG_CHARACTERS = 128 << 10;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -38,10 +41,9 @@ public final class ServerReportResource implements AdminResource {
   public ServerReportResource(ServerReport own, Supplier<List<Member>> members, PeerQueries peers) {
     this.members = members;
     this.peers = peers;
-    peers.serve(USAGE, (from, request) -> AnswerJson.write(ServerReport.usage()));
-    peers.serve(SETTINGS, (from, request) -> AnswerJson.write(settings(own)));
-    peers.serve(
-        LOG, (from, request) -> AnswerJson.write(new ServerLogView(own.log(MAX_LOG_CHARACTERS))));
+    peers.serve(USAGE, (from, request) -> ServerReport.usage());
+    peers.serve(SETTINGS, (from, request) -> settings(own));
+    peers.serve(LOG, (from, request) -> new ServerLogView(own.log(MAX_LOG_CHARACTERS)));
   }
 
   private static ServerSettingsView settings(ServerReport own) {
@@ -57,7 +59,7 @@ public final class ServerReportResource implements AdminResource {
         .get("/v1/servers/{id}/log", Role.ADMIN, exchange -> answer(exchange, LOG));
   }
 
-  private void answer(Exchange exchange, String topic) {
+  private void answer(Exchange exchange, Topic<PeerQueries.Nothing, ? extends Record> topic) {
     String id = exchange.path("id");
     ServerId server =
         members.get().stream()
@@ -65,7 +67,7 @@ public final class ServerReportResource implements AdminResource {
             .filter(each -> each.value().equals(id))
             .findFirst()
             .orElseThrow(() -> new Problem(404, "no server '" + id + "' is running"));
-    JsonNode view = peers.ask(server, topic, Json.MAPPER.createObjectNode(), TIMEOUT);
+    Record view = peers.ask(server, topic, new PeerQueries.Nothing(), TIMEOUT);
     exchange.context().header("Cache-Control", "no-store");
     exchange.answer(view);
   }

@@ -1,5 +1,7 @@
 package io.sandrift.server.admin.monitoring;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.PeerQueries;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -26,6 +29,12 @@ import java.util.zip.ZipOutputStream;
 final class SupportBundle {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** The texts that one server adds to a bundle. */
+  record ServerFiles(@JsonValue Map<String, String> byName) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    ServerFiles {}
+  }
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final ZipOutputStream zip = new ZipOutputStream(bytes, StandardCharsets.UTF_8);
@@ -49,17 +58,17 @@ final class SupportBundle {
     return name;
   }
 
-  void addServer(ServerId server, PeerQueries.Reply reply) {
+  void addServer(ServerId server, PeerQueries.Reply<ServerFiles> reply) {
     asked.add(server.value());
-    JsonNode files = reply.view();
+    ServerFiles files = reply.view();
     if (files == null) {
       lacks("servers/" + server, reply.missing());
       return;
     }
     servers.add(server.value());
-    for (var file : files.properties()) {
+    for (var file : files.byName().entrySet()) {
       if (file.getKey().matches("\\w[\\w.-]*")) {
-        write("servers/" + server + "/" + file.getKey(), file.getValue().asText());
+        write("servers/" + server + "/" + file.getKey(), file.getValue());
       }
     }
   }

@@ -2,7 +2,6 @@ package io.sandrift.server.admin.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
@@ -11,8 +10,10 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.monitoring.SupportBundle.ServerFiles;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.support.ServerReport;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.monitoring.AlertList;
 import java.time.Duration;
@@ -30,9 +31,10 @@ import java.util.stream.Stream;
  * status into one ZIP file for troubleshooting.
  */
 public final class SupportResource implements AdminResource {
-  private static final String TOPIC = "admin.support";
+  private static final Topic<ReportQuery, ServerFiles> TOPIC =
+      PeerQueries.topic("admin.support", ReportQuery.class, ServerFiles.class);
   private static final String ALERTS = "/v1/alerts";
-  private static final String LOG_FIELD = "mostLogCharacters";
+
   private static final int MAX_LOG_CHARACTERS = 1 << 20;
   private static final int MAX_LOG_CHARACTERS_IN_ALL = 16 << 20;
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
@@ -67,8 +69,10 @@ public final class SupportResource implements AdminResource {
   private static final List<String> STATUS_IN_ZOOKEEPER =
       List.of("/v1/operations", "/v1/repartition/plans");
 
+  record ReportQuery(int mostLogCharacters) {}
+
   private final ServerReport own;
-  private final Supplier<Map<ServerId, PeerQueries.Reply>> reports;
+  private final Supplier<Map<ServerId, PeerQueries.Reply<ServerFiles>>> reports;
   private final ZooKeeperStatus zookeeper;
   private final InstantSource clock;
   private final Semaphore making = new Semaphore(1);
@@ -84,7 +88,8 @@ public final class SupportResource implements AdminResource {
     this.zookeeper = zookeeper;
     this.clock = clock;
     this.reports = () -> ask(peers, members.get().stream().map(Member::id).toList());
-    peers.serve(TOPIC, (from, question) -> own.files(question.path(LOG_FIELD).asInt()));
+    peers.serve(
+        TOPIC, (from, question) -> new ServerFiles(own.files(question.mostLogCharacters())));
   }
 
   /** For a server that waits for a recovery, and can't ask the others. */
@@ -93,14 +98,17 @@ public final class SupportResource implements AdminResource {
     this.zookeeper = ZooKeeperStatus.ALWAYS;
     this.clock = clock;
     this.reports =
-        () -> Map.of(own.server(), new PeerQueries.Reply(own.files(MAX_LOG_CHARACTERS), ""));
+        () ->
+            Map.of(
+                own.server(),
+                new PeerQueries.Reply<>(new ServerFiles(own.files(MAX_LOG_CHARACTERS)), ""));
   }
 
-  private static Map<ServerId, PeerQueries.Reply> ask(PeerQueries peers, List<ServerId> servers) {
+  private static Map<ServerId, PeerQueries.Reply<ServerFiles>> ask(
+      PeerQueries peers, List<ServerId> servers) {
     int share =
         Math.min(MAX_LOG_CHARACTERS, MAX_LOG_CHARACTERS_IN_ALL / Math.max(1, servers.size()));
-    return peers.askAll(
-        servers, TOPIC, Json.MAPPER.createObjectNode().put(LOG_FIELD, share), REPORT_TIMEOUT);
+    return peers.askAll(servers, TOPIC, new ReportQuery(share), REPORT_TIMEOUT);
   }
 
   @Override

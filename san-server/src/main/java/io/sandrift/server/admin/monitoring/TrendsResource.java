@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -13,9 +11,9 @@ import io.sandrift.server.monitoring.trend.Quantity;
 import io.sandrift.server.monitoring.trend.TrendFile;
 import io.sandrift.server.monitoring.trend.TrendReading;
 import io.sandrift.server.monitoring.trend.Trends;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.monitoring.TrendsView;
 import io.sandrift.volume.text.Words;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,11 +33,19 @@ import org.jspecify.annotations.Nullable;
  * Other servers' records fill the gaps in the cluster's history from when this server was down.
  */
 public final class TrendsResource implements AdminResource {
-  private static final String TOPIC = "admin.trends";
+  private static final Topic<Period, byte[]> TOPIC =
+      PeerQueries.topic("admin.trends", Period.class, byte[].class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration DEFAULT_PERIOD = Duration.ofDays(1);
   private static final int MAX_POINTS = 750;
   private static final int MAX_PEERS_ASKED = 2;
+
+  /**
+   * Asks for the encoded readings of a period. All times are in seconds.
+   *
+   * @param cluster whether it means the cluster's trend, and not the server's own
+   */
+  record Period(boolean cluster, long since, long until, long step) {}
 
   private final Trends trends;
   private final ServerId self;
@@ -69,7 +75,7 @@ public final class TrendsResource implements AdminResource {
     routes.link("trends", "/v1/trends").get("/v1/trends", Role.VIEWER, this::show);
   }
 
-  private void show(Exchange exchange) throws IOException {
+  private void show(Exchange exchange) {
     Instant now = clock.instant();
     Instant until = exchange.time("until").filter(now::isAfter).orElse(now);
     Instant since = exchange.time("since").orElse(until.minus(DEFAULT_PERIOD));
@@ -104,20 +110,16 @@ public final class TrendsResource implements AdminResource {
    * for a step, the one that covers the most time wins.
    */
   private NavigableMap<Long, TrendReading> gather(
-      String server, Instant since, Instant until, Duration step) throws IOException {
-    JsonNode question =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("cluster", server.isEmpty())
-            .put("since", since.getEpochSecond())
-            .put("until", until.getEpochSecond())
-            .put("step", step.toSeconds());
+      String server, Instant since, Instant until, Duration step) {
+    Period question =
+        new Period(
+            server.isEmpty(), since.getEpochSecond(), until.getEpochSecond(), step.toSeconds());
     NavigableMap<Long, TrendReading> readings = new TreeMap<>();
-    for (JsonNode answer :
+    for (byte[] answer :
         server.isEmpty()
             ? askSeveral(question)
             : List.of(peers.ask(find(server), TOPIC, question, TIMEOUT))) {
-      for (ByteBuffer rows = ByteBuffer.wrap(answer.binaryValue()); rows.hasRemaining(); ) {
+      for (ByteBuffer rows = ByteBuffer.wrap(answer); rows.hasRemaining(); ) {
         TrendReading reading = TrendReading.decode(rows);
         readings.merge(
             reading.epochSecond() - reading.epochSecond() % step.toSeconds(),
@@ -128,11 +130,12 @@ public final class TrendsResource implements AdminResource {
     return readings;
   }
 
-  private List<JsonNode> askSeveral(JsonNode question) {
-    List<JsonNode> answers = new ArrayList<>(List.of(answer(question)));
+  private List<byte[]> askSeveral(Period question) {
+    List<byte[]> answers = new ArrayList<>(List.of(answer(question)));
     List<ServerId> others =
         servers.get().stream().filter(id -> !id.equals(self)).limit(MAX_PEERS_ASKED).toList();
-    for (PeerQueries.Reply reply : peers.askAll(others, TOPIC, question, TIMEOUT).values()) {
+    for (PeerQueries.Reply<byte[]> reply :
+        peers.askAll(others, TOPIC, question, TIMEOUT).values()) {
       if (reply.view() != null) {
         answers.add(reply.view());
       }
@@ -153,16 +156,16 @@ public final class TrendsResource implements AdminResource {
                         .formatted(Words.shortened(server, 63), Words.listed(known))));
   }
 
-  private JsonNode answer(JsonNode question) {
-    TrendFile file = question.path("cluster").asBoolean() ? trends.cluster() : trends.own();
+  private byte[] answer(Period question) {
+    TrendFile file = question.cluster() ? trends.cluster() : trends.own();
     List<TrendReading> readings =
         file.read(
-            Instant.ofEpochSecond(question.path("since").asLong()),
-            Instant.ofEpochSecond(question.path("until").asLong()),
-            Duration.ofSeconds(question.path("step").asLong()));
+            Instant.ofEpochSecond(question.since()),
+            Instant.ofEpochSecond(question.until()),
+            Duration.ofSeconds(question.step()));
     ByteBuffer rows = ByteBuffer.allocate(readings.size() * TrendReading.BYTES);
     readings.forEach(reading -> reading.encode(rows));
-    return JsonNodeFactory.instance.binaryNode(rows.array());
+    return rows.array();
   }
 
   private static TrendsView view(

@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.notify;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -14,6 +11,8 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.notify.NotifyTables;
 import io.sandrift.server.monitoring.notify.policy.Silence;
+import io.sandrift.volume.api.notify.SilenceList;
+import io.sandrift.volume.api.notify.SilenceView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Durations;
@@ -56,15 +55,10 @@ public final class SilencesResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer
-        .putArray("silences")
-        .addAll(tables.silences(clock.instant()).stream().map(SilencesResource::view).toList());
-    Stream.of(AlertType.values())
-        .map(AlertType::toString)
-        .sorted()
-        .forEach(answer.putArray("alertNames")::add);
-    exchange.answer(answer);
+    exchange.answer(
+        new SilenceList(
+            tables.silences(clock.instant()).stream().map(SilencesResource::view).toList(),
+            Stream.of(AlertType.values()).map(AlertType::toString).sorted().toList()));
   }
 
   private void add(Exchange exchange) {
@@ -137,15 +131,14 @@ public final class SilencesResource implements AdminResource {
     exchange.done();
   }
 
-  private static JsonNode view(Silence silence) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("id", silence.id())
-        .put("alert", silence.alert())
-        .put("server", silence.server())
-        .put("volume", silence.volume())
-        .put("until", silence.until().toString())
-        .put("reason", silence.reason())
-        .put("by", silence.by());
+  private static SilenceView view(Silence silence) {
+    return new SilenceView(
+        silence.id(),
+        silence.alert(),
+        silence.server(),
+        silence.volume(),
+        silence.until(),
+        silence.reason(),
+        silence.by());
   }
 }

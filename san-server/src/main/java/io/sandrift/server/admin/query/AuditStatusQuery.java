@@ -1,8 +1,7 @@
 package io.sandrift.server.admin.query;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.monitoring.audit.forward.AuditForwarding;
-import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.audit.AuditStatusView;
 
 /**
@@ -10,7 +9,9 @@ import io.sandrift.volume.api.audit.AuditStatusView;
  * threads that may block.
  */
 public final class AuditStatusQuery {
-  private static final String TOPIC = "admin.audit-status";
+  private static final Topic<PeerQueries.Nothing, AuditStatusView.Server> TOPIC =
+      PeerQueries.topic(
+          "admin.audit-status", PeerQueries.Nothing.class, AuditStatusView.Server.class);
 
   private final AuditForwarding forwarding;
   private final ServerStatus status;
@@ -20,15 +21,13 @@ public final class AuditStatusQuery {
     this.forwarding = forwarding;
     this.status = status;
     this.peers = peers;
-    peers.serve(TOPIC, (from, question) -> AnswerJson.write(forwarding.status()));
+    peers.serve(TOPIC, (from, question) -> forwarding.status());
   }
 
   public AuditStatusView ofCluster() {
-    GatheredReplies replies =
-        GatheredReplies.ask(status, peers, TOPIC, JsonNodeFactory.instance.objectNode());
+    GatheredReplies<AuditStatusView.Server> replies =
+        GatheredReplies.ask(status, peers, TOPIC, new PeerQueries.Nothing());
     return new AuditStatusView(
-        forwarding.copySetting().isEnabled(),
-        replies.views(AuditStatusView.Server.class),
-        replies.missingServers());
+        forwarding.copySetting().isEnabled(), replies.views(), replies.missing());
   }
 }

@@ -1,13 +1,8 @@
 package io.sandrift.server.admin.query;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.MissingServer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,52 +12,27 @@ import java.util.Map;
  * didn't reply.
  *
  * @param views the answers of those that gave one
- * @param missing the others: {@code [{"server": ..., "reason": ...}]}
+ * @param missing the others
  */
-public record GatheredReplies(List<JsonNode> views, ArrayNode missing) {
+public record GatheredReplies<A>(List<A> views, List<MissingServer> missing) {
 
   /** Asks all members, this server among them; waits no longer than {@link UsageQuery#TIMEOUT}. */
-  public static GatheredReplies ask(
-      ServerStatus status, PeerQueries peers, String topic, JsonNode question) {
+  public static <Q, A> GatheredReplies<A> ask(
+      ServerStatus status, PeerQueries peers, Topic<Q, A> topic, Q question) {
     return from(peers.askAll(status.running(), topic, question, UsageQuery.TIMEOUT));
   }
 
-  public static GatheredReplies from(Map<ServerId, PeerQueries.Reply> replies) {
-    List<JsonNode> views = new ArrayList<>();
-    ArrayNode missing = JsonNodeFactory.instance.arrayNode();
+  public static <A> GatheredReplies<A> from(Map<ServerId, PeerQueries.Reply<A>> replies) {
+    List<A> views = new ArrayList<>();
+    List<MissingServer> missing = new ArrayList<>();
     replies.forEach(
         (server, reply) -> {
           if (reply.view() != null) {
             views.add(reply.view());
           } else {
-            missing.addObject().put("server", server.value()).put("reason", reply.missing());
+            missing.add(new MissingServer(server.value(), reply.missing()));
           }
         });
-    return new GatheredReplies(views, missing);
-  }
-
-  /** The answers as records. */
-  public <T extends Record> List<T> views(Class<T> type) {
-    return views.stream().map(view -> read(view, type)).toList();
-  }
-
-  public List<MissingServer> missingServers() {
-    return missing.valueStream().map(server -> read(server, MissingServer.class)).toList();
-  }
-
-  /** One server's answer as a record. */
-  public static <T extends Record> T read(JsonNode view, Class<T> type) {
-    try {
-      return AnswerJson.read(view, type);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** The elements of all answers, if those are lists. */
-  public List<JsonNode> elements() {
-    List<JsonNode> elements = new ArrayList<>();
-    views.forEach(list -> list.forEach(elements::add));
-    return elements;
+    return new GatheredReplies<>(views, missing);
   }
 }

@@ -1,8 +1,6 @@
 package io.sandrift.server.admin.query;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Daemons;
 import io.sandrift.server.admin.http.Problem;
@@ -10,9 +8,13 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.ProblemView;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends and serves JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch
- * data that only another server has, so that any server can answer for the whole cluster. Safe for
- * all threads that may block; never use it on an event loop.
+ * Sends and serves typed queries between the admin APIs of servers, over {@link PeerRpc}. They
+ * fetch data that only another server has, so that any server can answer for the whole cluster.
+ * Safe for all threads that may block; never use it on an event loop.
  */
 public final class PeerQueries implements AutoCloseable {
 
@@ -43,14 +45,20 @@ public final class PeerQueries implements AutoCloseable {
   private static final int THREADS = 4;
   private static final int MAX_WAITING = 256;
 
+  /** An answer is the only field of an object that begins like this. A problem is sent as it is. */
+  private static final byte[] ANSWER_START = "{\"answer\":".getBytes(StandardCharsets.UTF_8);
+
+  /** The query of a topic that has no arguments. */
+  public record Nothing() {}
+
   /** Answers one topic; on a thread of its own, so it may wait a bounded time. */
   @FunctionalInterface
-  public interface Answer {
+  public interface Answer<Q, A> {
     /**
      * @param from the calling server
      * @throws Problem passed on to the caller, which treats it as its own
      */
-    JsonNode answer(ServerId from, JsonNode query) throws Exception;
+    A answer(ServerId from, Q query) throws Exception;
   }
 
   /**
@@ -59,7 +67,7 @@ public final class PeerQueries implements AutoCloseable {
    * @param view its answer, or null if there is none
    * @param missing why there is none, in words; empty if there is one
    */
-  public record Reply(@Nullable JsonNode view, String missing) {}
+  public record Reply<A>(@Nullable A view, String missing) {}
 
   private final PeerRpc asking;
   private final PeerRpc answering;
@@ -75,11 +83,29 @@ public final class PeerQueries implements AutoCloseable {
     this.answering = new PeerRpc(peers, threads);
   }
 
-  /** Answers a topic from now on; topics are named {@code admin.<what>}. */
-  public void serve(String topic, Answer answer) {
+  /** A topic in the JSON of the admin API, which omits nulls. Names are {@code admin.<what>}. */
+  public static <Q, A> Topic<Q, A> topic(String name, Class<Q> query, Class<A> answer) {
+    return new Topic<>(name, Topic.binary(name).version(), codec(query), codec(answer));
+  }
+
+  private static <T> Topic.Codec<T> codec(Class<T> type) {
+    return new Topic.Codec<>(
+        AnswerJson::bytes,
+        bytes -> {
+          try {
+            return AnswerJson.read(bytes, type);
+          } catch (IOException e) {
+            throw new PeerException(
+                PeerException.Reason.REFUSED, "no " + type.getSimpleName() + ": " + e.getMessage());
+          }
+        });
+  }
+
+  /** Answers a topic from now on. */
+  public <Q, A> void serve(Topic<Q, A> topic, Answer<Q, A> answer) {
     answering.serve(
-        Topic.binary(topic),
-        (from, request) -> CompletableFuture.completedFuture(reply(topic, from, request, answer)));
+        enveloped(topic),
+        (from, query) -> CompletableFuture.completedFuture(reply(topic, from, query, answer)));
   }
 
   /**
@@ -87,11 +113,9 @@ public final class PeerQueries implements AutoCloseable {
    *
    * @throws Problem the server's own, or 504 if it gave no answer
    */
-  public JsonNode ask(ServerId server, String topic, JsonNode query, Duration deadline) {
+  public <Q, A> A ask(ServerId server, Topic<Q, A> topic, Q query, Duration deadline) {
     return unwrap(
-        server,
-        asking.ask(server, Topic.binary(topic), bytes(query), deadline),
-        backstop(deadline));
+        server, topic, asking.ask(server, enveloped(topic), query, deadline), backstop(deadline));
   }
 
   /**
@@ -106,35 +130,35 @@ public final class PeerQueries implements AutoCloseable {
    * Asks all these servers at once, and waits for all of them until the deadline. This deadline
    * doesn't grow under load, so that a starved server doesn't hold up the status that names it.
    */
-  public Map<ServerId, Reply> askAll(
-      Collection<ServerId> servers, String topic, JsonNode query, Duration deadline) {
+  public <Q, A> Map<ServerId, Reply<A>> askAll(
+      Collection<ServerId> servers, Topic<Q, A> topic, Q query, Duration deadline) {
     return beginAll(servers, topic, query, deadline).get();
   }
 
   /** As {@link #askAll}, but waits only when the replies are taken. */
-  Supplier<Map<ServerId, Reply>> beginAll(
-      Collection<ServerId> servers, String topic, JsonNode query, Duration deadline) {
+  <Q, A> Supplier<Map<ServerId, Reply<A>>> beginAll(
+      Collection<ServerId> servers, Topic<Q, A> topic, Q query, Duration deadline) {
     Map<ServerId, CompletableFuture<byte[]>> asked = new LinkedHashMap<>();
-    byte[] request = bytes(query);
+    byte[] request = topic.question().encoder().apply(query);
     for (ServerId server : servers) {
-      asked.put(server, asking.ask(server, Topic.binary(topic), request, deadline));
+      asked.put(server, asking.ask(server, Topic.binary(topic.name()), request, deadline));
     }
     long end = System.nanoTime() + deadline.toNanos();
-    return () -> replies(asked, end);
+    return () -> replies(topic, asked, end);
   }
 
-  private static Map<ServerId, Reply> replies(
-      Map<ServerId, CompletableFuture<byte[]>> asked, long end) {
-    Map<ServerId, Reply> replies = new LinkedHashMap<>();
+  private static <A> Map<ServerId, Reply<A>> replies(
+      Topic<?, A> topic, Map<ServerId, CompletableFuture<byte[]>> asked, long end) {
+    Map<ServerId, Reply<A>> replies = new LinkedHashMap<>();
     asked.forEach(
         (server, future) -> {
           Duration left = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
           try {
-            replies.put(server, new Reply(unwrap(server, future, left), ""));
+            replies.put(server, new Reply<>(unwrap(server, topic, future, left), ""));
           } catch (Problem problem) {
             replies.put(
                 server,
-                new Reply(null, String.valueOf(problem.getMessage()).replace(RETRY_ADVICE, "")));
+                new Reply<>(null, String.valueOf(problem.getMessage()).replace(RETRY_ADVICE, "")));
           }
         });
     return replies;
@@ -146,11 +170,18 @@ public final class PeerQueries implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  private static byte[] reply(String topic, ServerId from, byte[] request, Answer answer) {
+  /** The topic, with its answer or problem left as bytes. */
+  private static <Q> Topic<Q, byte[]> enveloped(Topic<Q, ?> topic) {
+    return new Topic<>(
+        topic.name(), topic.version(), topic.question(), Topic.binary(topic.name()).answer());
+  }
+
+  private static <Q, A> byte[] reply(
+      Topic<Q, A> topic, ServerId from, Q query, Answer<Q, A> answer) {
     try {
-      return bytes(envelope(answer.answer(from, Json.MAPPER.readTree(request))));
+      return envelope(topic.answer().encoder().apply(answer.answer(from, query)));
     } catch (Problem problem) {
-      return bytes(problem.view());
+      return AnswerJson.bytes(problem.view());
     } catch (Exception e) {
       if (!FaultHandler.reportIfBug("The query " + topic, e)) {
         log.error("query {} from {} failed", topic, from, e);
@@ -159,42 +190,46 @@ public final class PeerQueries implements AutoCloseable {
     }
   }
 
-  /** An answer is wrapped in the field {@code answer}; a problem is sent unwrapped. */
-  private static JsonNode envelope(JsonNode answer) {
-    return Json.MAPPER.createObjectNode().set("answer", answer);
+  /** Wraps an answer's JSON. */
+  private static byte[] envelope(byte[] answer) {
+    return ByteBuffer.allocate(ANSWER_START.length + answer.length + 1)
+        .put(ANSWER_START)
+        .put(answer)
+        .put((byte) '}')
+        .array();
   }
 
-  private static JsonNode unwrap(
-      ServerId server, CompletableFuture<byte[]> future, Duration deadline) {
-    JsonNode reply;
+  private static <A> A unwrap(
+      ServerId server, Topic<?, A> topic, CompletableFuture<byte[]> future, Duration deadline) {
     try {
-      reply = Json.MAPPER.readTree(future.get(deadline.toMillis() + 50, TimeUnit.MILLISECONDS));
+      return decode(topic, future.get(deadline.toMillis() + 50, TimeUnit.MILLISECONDS));
     } catch (ExecutionException | CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw silent(server, String.valueOf(cause.getMessage()));
     } catch (TimeoutException e) {
       throw silent(server, "no answer in time");
-    } catch (IOException e) {
+    } catch (IOException | PeerException e) {
       throw silent(server, "its answer can't be read");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw silent(server, "this server is stopping");
     }
-    if (reply.has("answer")) {
-      return reply.path("answer");
+  }
+
+  private static <A> A decode(Topic<?, A> topic, byte[] reply) throws IOException {
+    int start = ANSWER_START.length;
+    if (reply.length > start && Arrays.equals(reply, 0, start, ANSWER_START, 0, start)) {
+      return topic.answer().decoder().apply(Arrays.copyOfRange(reply, start, reply.length - 1));
     }
+    ProblemView problem = AnswerJson.read(reply, ProblemView.class);
     throw new Problem(
-        reply.path("status").asInt(502),
-        reply.path("type").asText().replace(Problem.TYPES, ""),
-        reply.path("detail").asText());
+        problem.status() == 0 ? 502 : problem.status(),
+        problem.type().replace(Problem.TYPES, ""),
+        problem.detail());
   }
 
   private static Problem silent(ServerId server, String why) {
     return new Problem(
         504, "server-silent", "server " + server + " doesn't answer (" + why + ")" + RETRY_ADVICE);
-  }
-
-  private static byte[] bytes(JsonNode node) {
-    return node.toString().getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -1,15 +1,15 @@
 package io.sandrift.server.admin.query;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.path.Split;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
@@ -74,7 +74,8 @@ public final class RedundancyQuery {
       Supplier<PlacementTopology> servers,
       Supplier<ClusterSpace> space) {}
 
-  private static final String TOPIC = "admin.replicas";
+  private static final Topic<Selection, Reports> TOPIC =
+      Topic.json("admin.replicas", Selection.class, Reports.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -87,8 +88,18 @@ public final class RedundancyQuery {
   private static final int MAX_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
 
   private static final Logger log = LoggerFactory.getLogger(RedundancyQuery.class);
-  private static final TypeReference<Map<String, VolumeReplicaReport>> REPORTS =
-      new TypeReference<>() {};
+
+  /**
+   * @param lineages null for all
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Selection(@Nullable List<String> lineages) {}
+
+  /** One server's replicas. */
+  record Reports(@JsonValue Map<String, VolumeReplicaReport> byLineage) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Reports {}
+  }
 
   private final ServerStatus status;
   private final HostedLineages volumes;
@@ -121,7 +132,7 @@ public final class RedundancyQuery {
     this.own = own;
     this.peers = peers;
     this.rebuildAfter = rebuildAfter;
-    peers.serve(TOPIC, (from, request) -> Json.MAPPER.valueToTree(reports(request)));
+    peers.serve(TOPIC, (from, request) -> new Reports(reports(request)));
   }
 
   public Duration rebuildAfter() {
@@ -257,7 +268,7 @@ public final class RedundancyQuery {
 
   /** Asks the servers; the caller may ask them other things before it looks at the result. */
   public Poll poll() {
-    return new Poll(Json.MAPPER.createObjectNode());
+    return new Poll(new Selection(null));
   }
 
   /** Polls again while primaries are being handed over, since that is brief and isn't a fault. */
@@ -273,9 +284,7 @@ public final class RedundancyQuery {
 
   /** Asks about these volumes only. */
   public Poll poll(List<Volume> some) {
-    ObjectNode request = Json.MAPPER.createObjectNode();
-    request.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
-    return new Poll(request);
+    return new Poll(new Selection(Views.texts(some.stream().map(Volume::lineage).toList())));
   }
 
   /** The redundancy of all volumes, the worst first; empty while this server is starting. */
@@ -326,11 +335,10 @@ public final class RedundancyQuery {
     return catalogCache.replicasAt(server);
   }
 
-  private Map<String, VolumeReplicaReport> reports(JsonNode request) {
-    Set<String> asked = new HashSet<>();
-    request.path("lineages").forEach(id -> asked.add(id.asText()));
+  private Map<String, VolumeReplicaReport> reports(Selection request) {
+    Set<String> asked = request.lineages() == null ? null : new HashSet<>(request.lineages());
     Map<String, VolumeReplicaReport> reports =
-        new HashMap<>(own.apply(id -> !request.has("lineages") || asked.contains(id.toString())));
+        new HashMap<>(own.apply(id -> asked == null || asked.contains(id.toString())));
     if (reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
         > MAX_REPLICAS) {
       reports.replaceAll(
@@ -347,11 +355,11 @@ public final class RedundancyQuery {
   public final class Poll {
     private final Map<ServerId, String> zones = new HashMap<>();
     private final Map<ServerId, Map<String, VolumeReplicaReport>> answers = new HashMap<>();
-    private Supplier<Map<ServerId, PeerQueries.Reply>> outstanding;
+    private Supplier<Map<ServerId, PeerQueries.Reply<Reports>>> outstanding;
 
     private RedundancyCache.@Nullable Evaluation round;
 
-    private Poll(ObjectNode request) {
+    private Poll(Selection request) {
       ServerId self = status.self().id();
       List<ServerId> asked = new ArrayList<>();
       for (Member member : status.members()) {
@@ -446,7 +454,7 @@ public final class RedundancyQuery {
           .forEach(
               (server, reply) -> {
                 if (reply.view() != null) {
-                  answers.put(server, Json.MAPPER.convertValue(reply.view(), REPORTS));
+                  answers.put(server, reply.view().byLineage());
                 }
               });
       outstanding = Map::of;

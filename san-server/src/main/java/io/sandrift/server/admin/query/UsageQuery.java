@@ -1,12 +1,11 @@
 package io.sandrift.server.admin.query;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.ServedVolumes.Requests;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks each server how much space and how many sessions volumes have there, and how full its store
@@ -29,9 +29,12 @@ public final class UsageQuery {
   /** The most that a request waits for other servers. */
   public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private static final String VOLUMES = "admin.volumes";
-  private static final String USE = "admin.use";
-  private static final String STORE = "admin.store";
+  private static final Topic<Ids, Shares> VOLUMES =
+      PeerQueries.topic("admin.volumes", Ids.class, Shares.class);
+  private static final Topic<FigureQuery, Figures> USE =
+      PeerQueries.topic("admin.use", FigureQuery.class, Figures.class);
+  private static final Topic<StoreQuery, Store> STORE =
+      PeerQueries.topic("admin.store", StoreQuery.class, Store.class);
 
   private final ServerStatus status;
   private final ServedVolumes served;
@@ -57,6 +60,55 @@ public final class UsageQuery {
     SESSIONS
   }
 
+  /**
+   * One server's store.
+   *
+   * @param deadDisks null unless the disks were asked for
+   * @param diskNotes likewise
+   * @param damage in words; empty if there is none
+   */
+  public record Store(
+      @Nullable List<String> deadDisks,
+      @Nullable List<String> diskNotes,
+      long capacityBytes,
+      long allocatedBytes,
+      int sessions,
+      String damage) {}
+
+  /**
+   * @param disks null to leave the disks out
+   */
+  record StoreQuery(@Nullable Boolean disks) {}
+
+  record Ids(List<String> ids) {}
+
+  /** A {@link Share} as it is sent. */
+  record SentShare(
+      long allocatedBytes,
+      long extentBytes,
+      long plainBytes,
+      long storedBytes,
+      int sessions,
+      long localRequests,
+      long requests,
+      boolean online) {
+    static final SentShare NONE = new SentShare(0, 0, 0, 0, 0, 0, 0, false);
+  }
+
+  /** One server's shares of the volumes that were asked for. */
+  record Shares(@JsonValue Map<String, SentShare> byVolume) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Shares {}
+  }
+
+  record FigureQuery(Figure figure) {}
+
+  /** Each volume's id, followed by its figure. */
+  record Figures(@JsonValue List<Object> pairs) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Figures {}
+  }
+
   /** Also registers the handler for other servers' queries. */
   public UsageQuery(
       ServerStatus status, ServedVolumes served, Supplier<List<Volume>> all, PeerQueries peers) {
@@ -73,27 +125,32 @@ public final class UsageQuery {
     peers.serve(
         USE,
         (from, question) -> {
-          ArrayNode pairs = JsonNodeFactory.instance.arrayNode();
-          Figure figure = Figure.valueOf(question.path("figure").asText());
+          List<Object> pairs = new ArrayList<>();
+          Figure figure = question.figure();
           for (Volume volume : volumes.get()) {
 
             long value =
                 figure == Figure.SESSIONS ? served.sessions(volume) : served.allocatedBytes(volume);
             if (value > 0) {
-              pairs.add(volume.id().toString()).add(value);
+              pairs.add(volume.id().toString());
+              pairs.add(value);
             }
           }
-          return pairs;
+          return new Figures(pairs);
         });
   }
 
   /** One figure of all volumes, to sort by. Leaves out zeros, and servers that are silent. */
   public Map<VolumeId, Long> ofAll(Figure figure) {
     Map<VolumeId, Long> sums = new HashMap<>();
-    JsonNode question = JsonNodeFactory.instance.objectNode().put("figure", figure.name());
-    for (JsonNode pairs : GatheredReplies.ask(status, peers, USE, question).views()) {
+    for (Figures figures :
+        GatheredReplies.ask(status, peers, USE, new FigureQuery(figure)).views()) {
+      List<Object> pairs = figures.pairs();
       for (int i = 0; i < pairs.size(); i += 2) {
-        sums.merge(VolumeId.parse(pairs.path(i).asText()), pairs.path(i + 1).asLong(), Long::sum);
+        sums.merge(
+            VolumeId.parse((String) pairs.get(i)),
+            ((Number) pairs.get(i + 1)).longValue(),
+            Long::sum);
       }
     }
     return sums;
@@ -102,8 +159,7 @@ public final class UsageQuery {
   /** Every member's share of one volume, by server. */
   public Map<ServerId, Share> of(VolumeId volume) {
     Map<ServerId, Share> shares = new LinkedHashMap<>();
-    ObjectNode question = JsonNodeFactory.instance.objectNode();
-    question.putArray("ids").add(volume.toString());
+    Ids question = new Ids(List.of(volume.toString()));
     peers
         .askAll(status.running(), VOLUMES, question, TIMEOUT)
         .forEach((server, reply) -> shares.put(server, share(reply, volume)));
@@ -112,10 +168,8 @@ public final class UsageQuery {
 
   /** The usage of each of these volumes, summed over the servers that answer. */
   public Map<VolumeId, Share> totals(Collection<VolumeId> volumes) {
-    ObjectNode question = JsonNodeFactory.instance.objectNode();
-    var ids = question.putArray("ids");
-    volumes.forEach(id -> ids.add(id.toString()));
-    Map<ServerId, PeerQueries.Reply> replies =
+    Ids question = new Ids(Views.texts(volumes));
+    Map<ServerId, PeerQueries.Reply<Shares>> replies =
         peers.askAll(status.running(), VOLUMES, question, TIMEOUT);
     Map<VolumeId, Share> totals = new LinkedHashMap<>();
     for (VolumeId id : volumes) {
@@ -125,9 +179,8 @@ public final class UsageQuery {
   }
 
   /** Every member's store, sessions and dead disks, by server. */
-  public Map<ServerId, PeerQueries.Reply> stores() {
-    return peers.askAll(
-        status.running(), STORE, JsonNodeFactory.instance.objectNode().put("disks", true), TIMEOUT);
+  public Map<ServerId, PeerQueries.Reply<Store>> stores() {
+    return peers.askAll(status.running(), STORE, new StoreQuery(true), TIMEOUT);
   }
 
   /** The space of those of these servers that answer. */
@@ -135,16 +188,14 @@ public final class UsageQuery {
     List<ServerId> asked = status.running().stream().filter(servers::contains).toList();
     Map<ServerId, ServerStatus.StoreSpace> spaces = new LinkedHashMap<>();
     peers
-        .askAll(asked, STORE, JsonNodeFactory.instance.objectNode(), TIMEOUT)
+        .askAll(asked, STORE, new StoreQuery(null), TIMEOUT)
         .forEach(
             (server, reply) -> {
-              JsonNode store = reply.view();
+              Store store = reply.view();
               if (store != null) {
                 spaces.put(
                     server,
-                    new ServerStatus.StoreSpace(
-                        store.path("capacityBytes").asLong(),
-                        store.path("allocatedBytes").asLong()));
+                    new ServerStatus.StoreSpace(store.capacityBytes(), store.allocatedBytes()));
               }
             });
     return spaces;
@@ -173,52 +224,52 @@ public final class UsageQuery {
         bytes, extentBytes, savings, sessions, requests, isOnline, String.join("; ", missing));
   }
 
-  private JsonNode volumes(JsonNode question) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    for (JsonNode id : question.path("ids")) {
-      ServedVolumes.Served here = served.served(VolumeId.parse(id.asText()));
-      Savings savings = served.savings(VolumeId.parse(id.asText()));
-      answer
-          .putObject(id.asText())
-          .put("allocatedBytes", here.allocatedBytes())
-          .put("extentBytes", served.extentBytes(VolumeId.parse(id.asText())))
-          .put("plainBytes", savings.plainBytes())
-          .put("storedBytes", savings.storedBytes())
-          .put("sessions", here.sessions())
-          .put("localRequests", here.requests().local())
-          .put("requests", here.requests().all())
-          .put("online", here.online());
+  private Shares volumes(Ids question) {
+    Map<String, SentShare> shares = new LinkedHashMap<>();
+    for (String text : question.ids()) {
+      VolumeId id = VolumeId.parse(text);
+      ServedVolumes.Served here = served.served(id);
+      Savings savings = served.savings(id);
+      shares.put(
+          text,
+          new SentShare(
+              here.allocatedBytes(),
+              served.extentBytes(id),
+              savings.plainBytes(),
+              savings.storedBytes(),
+              here.sessions(),
+              here.requests().local(),
+              here.requests().all(),
+              here.online()));
     }
-    return answer;
+    return new Shares(shares);
   }
 
-  private JsonNode store(JsonNode question) {
+  private Store store(StoreQuery question) {
     ServerStatus.StoreSpace space = status.store();
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    if (question.has("disks")) {
-      status.deadDisks().forEach(answer.putArray("deadDisks")::add);
-      status.diskNotes().forEach(answer.putArray("diskNotes")::add);
-    }
-    return answer
-        .put("capacityBytes", space.capacityBytes())
-        .put("allocatedBytes", space.allocatedBytes())
-        .put("sessions", status.sessions())
-        .put("damage", status.damage().orElse(""));
+    boolean hasDisks = question.disks() != null;
+    return new Store(
+        hasDisks ? status.deadDisks() : null,
+        hasDisks ? status.diskNotes() : null,
+        space.capacityBytes(),
+        space.allocatedBytes(),
+        status.sessions(),
+        status.damage().orElse(""));
   }
 
-  private static Share share(PeerQueries.Reply reply, VolumeId volume) {
-    JsonNode view = reply.view();
+  private static Share share(PeerQueries.Reply<Shares> reply, VolumeId volume) {
+    Shares view = reply.view();
     if (view == null) {
       return new Share(0, 0, Savings.NONE, 0, Requests.NONE, false, reply.missing());
     }
-    JsonNode share = view.path(volume.toString());
+    SentShare share = view.byVolume().getOrDefault(volume.toString(), SentShare.NONE);
     return new Share(
-        share.path("allocatedBytes").asLong(),
-        share.path("extentBytes").asLong(),
-        new Savings(share.path("plainBytes").asLong(), share.path("storedBytes").asLong()),
-        share.path("sessions").asInt(),
-        new Requests(share.path("localRequests").asLong(), share.path("requests").asLong()),
-        share.path("online").asBoolean(),
+        share.allocatedBytes(),
+        share.extentBytes(),
+        new Savings(share.plainBytes(), share.storedBytes()),
+        share.sessions(),
+        new Requests(share.localRequests(), share.requests()),
+        share.online(),
         "");
   }
 }

@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.query;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.volumes.RedundancyView;
@@ -22,11 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the views of lineages, redundancy and servers, which several admin API resources share.
- * The OpenAPI document describes these formats.
  */
 public final class Views {
-
-  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** Without this limit, a list of a thousand clones would have a million names. */
   private static final int MAX_RELATIVES = 8;
@@ -102,11 +97,5 @@ public final class Views {
 
   public static List<String> texts(Collection<?> named) {
     return named.stream().map(Object::toString).toList();
-  }
-
-  public static ArrayNode names(Collection<?> named) {
-    ArrayNode names = JSON.arrayNode();
-    named.forEach(each -> names.add(each.toString()));
-    return names;
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.sessions;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -9,6 +8,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.volume.api.sessions.EndedSessionView;
 
 /**
  * Serves {@code /v1/sessions/{id}/disconnect}: disconnects an iSCSI session, on whichever server it
@@ -51,12 +51,7 @@ public final class DisconnectResource implements AdminResource {
               + " needs an upgrade; see 'sandrift session list', and repeat");
     }
     exchange.answer(
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("id", session.id())
-            .put("client", session.client())
-            .put("address", session.address())
-            .put("volume", session.volume())
-            .put("server", session.server()));
+        new EndedSessionView(
+            session.id(), session.client(), session.address(), session.volume(), session.server()));
   }
 }

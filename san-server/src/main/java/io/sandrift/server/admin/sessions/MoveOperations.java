@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.sessions;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Operation;
@@ -12,12 +10,13 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.distribution.BoundedMaps;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.Trace;
-import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.api.operations.OperationView;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class MoveOperations implements OperationSource {
 
   private static final String KIND = "move";
-  private static final String TOPIC = "admin.moves";
+  private static final Topic<PeerQueries.Nothing, OperationView[]> TOPIC =
+      PeerQueries.topic("admin.moves", PeerQueries.Nothing.class, OperationView[].class);
   private static final int MAX_MOVES = 500;
 
   private final Distribution distribution;
@@ -81,13 +81,9 @@ public final class MoveOperations implements OperationSource {
 
   @Override
   public Listing list() {
-    GatheredReplies gathered =
-        GatheredReplies.ask(status, peers, TOPIC, JsonNodeFactory.instance.objectNode());
-    return new Listing(
-        gathered.elements().stream()
-            .map(move -> GatheredReplies.read(move, OperationView.class))
-            .toList(),
-        gathered.missingServers());
+    GatheredReplies<OperationView[]> gathered =
+        GatheredReplies.ask(status, peers, TOPIC, new PeerQueries.Nothing());
+    return new Listing(gathered.views().stream().flatMap(Stream::of).toList(), gathered.missing());
   }
 
   private Operation ended(Operation begun, ServerId to, @Nullable Throwable failure) {
@@ -110,11 +106,9 @@ public final class MoveOperations implements OperationSource {
     }
   }
 
-  private ArrayNode own() {
-    ArrayNode views = JsonNodeFactory.instance.arrayNode();
+  private OperationView[] own() {
     synchronized (moves) {
-      moves.values().forEach(move -> views.add(AnswerJson.write(move.view())));
+      return moves.values().stream().map(Operation::view).toArray(OperationView[]::new);
     }
-    return views;
   }
 }

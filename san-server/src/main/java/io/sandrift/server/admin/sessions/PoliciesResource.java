@@ -17,11 +17,13 @@ import io.sandrift.server.distribution.IntakeInfo;
 import io.sandrift.server.distribution.ServicePolicy;
 import io.sandrift.server.distribution.policy.PolicyCatalog;
 import io.sandrift.server.distribution.policy.PolicyKind;
-import io.sandrift.server.distribution.policy.PolicyParameter;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import io.sandrift.server.iscsi.PresentedTargets;
+import io.sandrift.volume.api.sessions.PolicyList;
+import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.catalog.VolumeProperties;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,24 +65,23 @@ public final class PoliciesResource implements AdminResource {
     all.putIfAbsent(
         VolumeProperties.DEFAULTS.serviceClass(),
         distribution.policy(VolumeProperties.DEFAULTS.serviceClass()));
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    var policies = view.putArray("policies");
+    List<PolicyView> policies = new ArrayList<>();
     all.forEach(
         (service, policy) ->
             policies.add(view(service, policy, intakes, distribution.policyNotes(service))));
-    distribution
-        .master()
-        .ifPresent(
-            master ->
-                view.putObject("master")
-                    .put("server", master.getKey().value())
-                    .put("epoch", master.getValue()));
+    PolicyList.Master master =
+        distribution
+            .master()
+            .map(its -> new PolicyList.Master(its.getKey().value(), its.getValue()))
+            .orElse(null);
     Map<String, Integer> volumeCounts = new TreeMap<>();
     targets.list().forEach(target -> volumeCounts.merge(target.service(), 1, Integer::sum));
-    volumeCounts.forEach(view.putObject("volumeCounts")::put);
-    var kinds = view.putArray("kinds");
-    PolicyCatalog.kinds().forEach(kind -> kinds.add(view(kind)));
-    exchange.answer(view);
+    exchange.answer(
+        new PolicyList(
+            policies,
+            master,
+            volumeCounts,
+            PolicyCatalog.kinds().stream().map(PoliciesResource::view).toList()));
   }
 
   private void show(Exchange exchange) {
@@ -143,49 +144,39 @@ public final class PoliciesResource implements AdminResource {
   /**
    * @param notes stored values that are invalid; the policy has the values used instead
    */
-  private ObjectNode view(
+  private PolicyView view(
       String service, ServicePolicy policy, List<IntakeInfo> intakes, List<String> notes) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("serviceClass", service)
-            .put("policy", policy.spec().policy())
-            .put("link", policy.link().word())
-            .put(
-                "volumes",
-                targets.list().stream().filter(each -> each.service().equals(service)).count());
-    ObjectNode parameters = view.putObject("parameters");
-    policy.spec().effective().forEach(parameters::put);
-    if (!notes.isEmpty()) {
-      notes.forEach(view.putArray("notes")::add);
-    }
-    for (IntakeInfo intake : intakes) {
-      if (intake.service().equals(service)) {
-        view.putObject("intake")
-            .put("server", intake.intake())
-            .put("epoch", intake.epoch())
-            .put("since", Instant.ofEpochMilli(intake.sinceMillis()).toString())
-            .put("confirmed", intake.isConfirmed());
-      }
-    }
-    return view;
+    PolicyView.Intake intake =
+        intakes.stream()
+            .filter(each -> each.service().equals(service))
+            .map(
+                each ->
+                    new PolicyView.Intake(
+                        each.intake(),
+                        each.epoch(),
+                        Instant.ofEpochMilli(each.sinceMillis()),
+                        each.isConfirmed()))
+            .reduce((earlier, later) -> later)
+            .orElse(null);
+    return new PolicyView(
+        service,
+        policy.spec().policy(),
+        policy.link().word(),
+        targets.list().stream().filter(each -> each.service().equals(service)).count(),
+        policy.spec().effective(),
+        notes,
+        intake);
   }
 
-  private static ObjectNode view(PolicyKind kind) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("policy", kind.name())
-            .put("sentence", kind.sentence());
-    var parameters = view.putArray("parameters");
-    for (PolicyParameter parameter : kind.parameters()) {
-      parameters
-          .addObject()
-          .put("name", parameter.name())
-          .put("default", parameter.defaultText())
-          .put("range", parameter.range())
-          .put("sentence", parameter.sentence());
-    }
-    return view;
+  private static PolicyList.Kind view(PolicyKind kind) {
+    return new PolicyList.Kind(
+        kind.name(),
+        kind.sentence(),
+        kind.parameters().stream()
+            .map(
+                each ->
+                    new PolicyList.Parameter(
+                        each.name(), each.defaultText(), each.range(), each.sentence()))
+            .toList());
   }
 }

@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.sessions;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -19,6 +17,11 @@ import io.sandrift.server.distribution.SessionPage;
 import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.server.distribution.policy.MoveGain;
 import io.sandrift.server.net.zone.Zones;
+import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.sessions.AssignmentList;
+import io.sandrift.volume.api.sessions.AssignmentView;
+import io.sandrift.volume.api.sessions.SessionList;
+import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -98,19 +102,23 @@ public final class SessionsResource implements AdminResource {
       requireVolume(volume);
       requireServer(server);
     }
-    ObjectNode view = ListRequest.answer("sessions", page.slice(), page.total(), this::view);
-    addMissingServers(view, page.silent());
-    exchange.answer(view);
+    String next = page.slice().next();
+    exchange.answer(
+        new SessionList(
+            page.slice().elements().stream().map(session -> view(session, null, null)).toList(),
+            page.total(),
+            next.isEmpty() ? null : next,
+            missing(page.silent())));
   }
 
   /** Names the servers whose sessions a view lacks, if there are any. */
-  public static void addMissingServers(ObjectNode view, List<ServerId> silent) {
-    for (ServerId server : silent) {
-      view.withArray("missing")
-          .addObject()
-          .put("server", server.value())
-          .put("reason", server + " doesn't answer, and may serve more sessions");
-    }
+  public static List<MissingServer> missing(List<ServerId> silent) {
+    return silent.stream()
+        .map(
+            server ->
+                new MissingServer(
+                    server.value(), server + " doesn't answer, and may serve more sessions"))
+        .toList();
   }
 
   /** Sessions are selected by the last part of their target, which a rename leaves alone. */
@@ -161,16 +169,14 @@ public final class SessionsResource implements AdminResource {
     exchange.answer(detailed(exchange.path("id")));
   }
 
-  private ObjectNode detailed(String id) {
+  private SessionView detailed(String id) {
     SessionInfo session =
         DistributionCalls.answerTo(distribution.session(id))
             .orElseThrow(() -> new Problem(404, "there is no session '" + id + "'"));
-    ObjectNode view = view(session);
-    data.addTo(view, session);
-    var decisions = view.putArray("decisions");
-    DistributionCalls.answerTo(distribution.assignments(id, MAX_DECISIONS))
-        .forEach(each -> decisions.add(view(each)));
-    return view;
+    return view(
+        session,
+        data.of(session),
+        views(DistributionCalls.answerTo(distribution.assignments(id, MAX_DECISIONS))));
   }
 
   private void move(Exchange exchange) {
@@ -181,7 +187,7 @@ public final class SessionsResource implements AdminResource {
         .ifPresent(session -> exchange.concerns(session.volume()));
     String reason = body.text("reason", "asked for by an administrator");
     if (exchange.prefersAsync()) {
-      ObjectNode session = detailed(id);
+      SessionView session = detailed(id);
       exchange.accepted(
           moves.begin(id, to, reason, exchange.caller().name(), exchange.trace()), session);
       return;
@@ -191,8 +197,7 @@ public final class SessionsResource implements AdminResource {
   }
 
   private void assignments(Exchange exchange) {
-    ObjectNode view = JsonNodeFactory.instance.objectNode();
-    var list = view.putArray("assignments");
+
     int most = exchange.number("limit", 1, MAX_ASSIGNMENTS, MAX_DECISIONS);
     String session = exchange.parameter("session").orElse("");
     boolean ofDesignations = exchange.flag("designations");
@@ -203,78 +208,79 @@ public final class SessionsResource implements AdminResource {
         ofDesignations
             ? distribution.designations(most)
             : DistributionCalls.answerTo(distribution.assignments(session, most));
-    found.forEach(each -> list.add(view(each)));
-    exchange.answer(view);
+    exchange.answer(new AssignmentList(views(found)));
   }
 
-  private ObjectNode view(SessionInfo session) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("id", session.id())
-            .put("client", session.client())
-            .put("isid", session.isid())
-            .put("address", session.address())
-            .put("volume", session.volume())
-            .put("target", session.target())
-            .put("serviceClass", session.service())
-            .put("server", session.server())
-            .put("since", Instant.ofEpochMilli(session.sinceMillis()).toString())
-            .put("commands", session.commands())
-            .put("bytesRead", session.bytesRead())
-            .put("bytesWritten", session.bytesWritten())
-            .put("movingTo", session.movingTo());
-    String refusal =
-        session.drainObstacle() == null ? session.loginRefusal() : session.drainObstacle();
-    if (refusal != null) {
-      view.put("loginRefusal", refusal);
-    }
-    @Nullable Assignment why = session.why();
-    view.set("why", why == null ? null : view(why));
-    return zones.addTo(view, session);
+  private SessionView view(
+      SessionInfo session,
+      SessionView.@Nullable Data here,
+      @Nullable List<AssignmentView> decisions) {
+    Assignment why = session.why();
+    return new SessionView(
+        session.id(),
+        session.client(),
+        session.isid(),
+        session.address(),
+        session.volume(),
+        session.target(),
+        session.service(),
+        session.server(),
+        Instant.ofEpochMilli(session.sinceMillis()),
+        session.commands(),
+        session.bytesRead(),
+        session.bytesWritten(),
+        session.movingTo(),
+        session.drainObstacle() == null ? session.loginRefusal() : session.drainObstacle(),
+        why == null ? null : view(why),
+        zones.of(session),
+        here,
+        decisions);
   }
 
-  static ObjectNode view(Assignment each) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("at", Instant.ofEpochMilli(each.atMillis()).toString())
-            .put("kind", each.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-            .put("session", each.session())
-            .put("client", each.client())
-            .put("volume", each.volume())
-            .put("serviceClass", each.service())
-            .put("from", each.from())
-            .put("to", each.to())
-            .put("policy", each.policy())
-            .put("by", each.by())
-            .put("reason", each.reason())
-            .put("trace", each.trace() == null ? "" : each.trace());
-    ObjectNode numbers = view.putObject("numbers");
-    each.numbers().forEach(numbers::put);
-    if (numbers.has("link.after")) {
-      view.putObject("expected")
-          .put("linkBefore", rounded(numbers.path("link.before").asDouble()))
-          .put("linkAfter", rounded(numbers.path("link.after").asDouble()))
-          .put("shareToCopy", rounded(numbers.path("share.toCopy").asDouble()));
-    }
-    MoveGain.in(each.numbers())
-        .ifPresent(
-            gain -> {
-              ObjectNode gained = view.putObject("gain").put("hurt", gain.hasHurt());
-              gained.set("before", view(gain.before()));
-              gained.set("after", view(gain.after()));
-            });
-    return view;
+  private static List<AssignmentView> views(List<Assignment> decisions) {
+    return decisions.stream().map(SessionsResource::view).toList();
   }
 
-  private static ObjectNode view(MoveGain.Performance service) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("operationsPerSecond", Math.round(service.operationsPerSecond()))
-        .put("bytesPerSecond", Math.round(service.bytesPerSecond()))
-        .put("latencyMillis", rounded(service.latencyMillis()))
-        .put("failedShare", rounded(service.failedShare()));
+  static AssignmentView view(Assignment each) {
+    return new AssignmentView(
+        Instant.ofEpochMilli(each.atMillis()),
+        each.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        each.session(),
+        each.client(),
+        each.volume(),
+        each.service(),
+        each.from(),
+        each.to(),
+        each.policy(),
+        each.by(),
+        each.reason(),
+        each.trace() == null ? "" : each.trace(),
+        each.numbers(),
+        expected(each.numbers()),
+        MoveGain.in(each.numbers())
+            .map(
+                gain ->
+                    new AssignmentView.Gain(
+                        gain.hasHurt(), view(gain.before()), view(gain.after())))
+            .orElse(null));
+  }
+
+  private static AssignmentView.@Nullable Expected expected(Map<String, Double> numbers) {
+    Double linkAfter = numbers.get("link.after");
+    return linkAfter == null
+        ? null
+        : new AssignmentView.Expected(
+            rounded(numbers.getOrDefault("link.before", 0.0)),
+            rounded(linkAfter),
+            rounded(numbers.getOrDefault("share.toCopy", 0.0)));
+  }
+
+  private static AssignmentView.Service view(MoveGain.Performance service) {
+    return new AssignmentView.Service(
+        Math.round(service.operationsPerSecond()),
+        Math.round(service.bytesPerSecond()),
+        rounded(service.latencyMillis()),
+        rounded(service.failedShare()));
   }
 
   private static double rounded(double value) {

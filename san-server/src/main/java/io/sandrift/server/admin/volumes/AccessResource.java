@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.iscsi.text.InitiatorPattern;
 import io.sandrift.server.admin.http.AdminResource;
@@ -21,10 +19,15 @@ import io.sandrift.server.iscsi.access.AccessRule;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.CopyPass;
 import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.PassView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
@@ -120,13 +123,7 @@ public final class AccessResource implements AdminResource {
     CopyPass pass =
         Problem.checked(422, () -> lists.pass(volume.id(), initiator, exchange.issuer()));
     exchange.secret();
-    exchange.answer(
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("initiator", pass.initiator())
-            .put("user", pass.user())
-            .put("secret", pass.secret())
-            .put("expires", pass.expires().toString()));
+    exchange.answer(new PassView(pass.initiator(), pass.user(), pass.secret(), pass.expires()));
   }
 
   private void put(Exchange exchange) {
@@ -199,7 +196,7 @@ public final class AccessResource implements AdminResource {
    * change. The audit log hides their values.
    */
   private static ObjectNode audited(Volume volume, AccessList list) {
-    ObjectNode view = view(volume, list);
+    ObjectNode view = AnswerJson.write(view(volume, list));
     list.chapUsers().forEach(view.putObject("secret")::put);
     AccessList.Mutual mutual = list.mutual();
     return mutual == null ? view : view.put("mutualSecret", mutual.sealed());
@@ -219,7 +216,7 @@ public final class AccessResource implements AdminResource {
     ClusterSessions revoked = revocations.find(volume, before, after);
     List<SessionInfo> remaining = new ArrayList<>(revoked.sessions());
 
-    ObjectNode view = view(volume, after);
+    List<AccessView.Session> disconnected = null;
     // Without a choice, these are sessions that have begun since the check.
     if (choice == Choice.DISCONNECT || (choice == Choice.NONE && !remaining.isEmpty())) {
       List<SessionInfo> ended =
@@ -229,24 +226,19 @@ public final class AccessResource implements AdminResource {
               revoked.silent(),
               "the volume's access list no longer allows its login");
       remaining.removeAll(ended);
-      view.set("disconnected", sessions(ended));
+      disconnected = sessions(ended);
     }
-    view.set("sessions", sessions(remaining));
-    SessionsResource.addMissingServers(view, revoked.silent());
-    exchange.answer(view);
+    exchange.answer(
+        view(volume, after)
+            .afterChange(
+                disconnected, sessions(remaining), SessionsResource.missing(revoked.silent())));
   }
 
-  private static ArrayNode sessions(List<SessionInfo> sessions) {
-    ArrayNode views = JsonNodeFactory.instance.arrayNode();
-    for (SessionInfo session : sessions) {
-      views
-          .addObject()
-          .put("id", session.id())
-          .put("client", session.client())
-          .put("address", session.address())
-          .put("server", session.server());
-    }
-    return views;
+  private static List<AccessView.Session> sessions(List<SessionInfo> sessions) {
+    return sessions.stream()
+        .map(
+            each -> new AccessView.Session(each.id(), each.client(), each.address(), each.server()))
+        .toList();
   }
 
   private Volume volume(Exchange exchange) {
@@ -254,39 +246,25 @@ public final class AccessResource implements AdminResource {
     return VolumesResource.find(exchange, catalog);
   }
 
-  private static ObjectNode view(Volume volume, AccessList list) {
-    ObjectNode view =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("volume", volume.name().value())
-            .put("open", list.isOpen());
-    ArrayNode rules = view.putArray("rules");
-    for (AccessRule rule : list.rules()) {
-      rules
-          .addObject()
-          .put("allow", rule.isAllowed())
-          .put("initiator", rule.initiator())
-          .put("network", rule.network());
-    }
-    if (!list.attachments().isEmpty()) {
-      list.attachments().all().stream()
-          .map(Attachment::host)
-          .forEach(view.putArray("attachedHosts")::add);
-    }
-    list.chapUsers().keySet().forEach(view.putArray("chapUsers")::add);
-    if (!list.tied().isEmpty()) {
-      ObjectNode tied = view.putObject("chapInitiators");
-      list.tied()
-          .forEach(
-              (user, patterns) -> {
-                ArrayNode names = tied.putArray(user);
-                patterns.forEach(pattern -> names.add(pattern.value()));
-              });
-    }
+  private static AccessView view(Volume volume, AccessList list) {
+    Map<String, List<String>> tied = new LinkedHashMap<>();
+    list.tied()
+        .forEach(
+            (user, patterns) ->
+                tied.put(user, patterns.stream().map(InitiatorPattern::value).toList()));
     AccessList.Mutual mutual = list.mutual();
-    if (mutual != null) {
-      view.put("mutualUser", mutual.name());
-    }
-    return view;
+    return new AccessView(
+        volume.name().value(),
+        list.isOpen(),
+        list.rules().stream()
+            .map(rule -> new AccessView.Rule(rule.isAllowed(), rule.initiator(), rule.network()))
+            .toList(),
+        list.attachments().all().stream().map(Attachment::host).toList(),
+        List.copyOf(list.chapUsers().keySet()),
+        tied,
+        mutual == null ? null : mutual.name(),
+        null,
+        null,
+        List.of());
   }
 }

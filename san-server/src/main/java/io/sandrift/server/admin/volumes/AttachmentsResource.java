@@ -1,8 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -22,11 +19,15 @@ import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.AttachmentConflict;
 import io.sandrift.server.iscsi.access.AttachmentName;
+import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,15 +54,16 @@ public final class AttachmentsResource implements AdminResource {
       List<String> group,
       ServerStatus status,
       Predicate<List<String>> areOutOfReach) {
-    void addTo(ObjectNode view) {
-      adminUrls.get().forEach(view.putArray("adminUrls")::add);
-      group.forEach(view.putArray("groupPortals")::add);
+    AttachmentView.Addresses now() {
       // If no server is on the group portal's network, hosts must have a route to the servers.
       boolean isRouted = status.members().stream().map(Member::portals).allMatch(areOutOfReach);
-      status.members().stream()
-          .filter(member -> isRouted || !areOutOfReach.test(member.portals()))
-          .flatMap(member -> member.portals().stream())
-          .forEach(view.putArray("portals")::add);
+      return new AttachmentView.Addresses(
+          adminUrls.get(),
+          group,
+          status.members().stream()
+              .filter(member -> isRouted || !areOutOfReach.test(member.portals()))
+              .flatMap(member -> member.portals().stream())
+              .toList());
     }
   }
 
@@ -120,14 +122,16 @@ public final class AttachmentsResource implements AdminResource {
         lists.of(volume.id()).attachments().all().stream()
             .filter(each -> tokens.mayUse(exchange, volume, each))
             .toList();
-    ObjectNode answer = Json.MAPPER.createObjectNode().put("volume", volume.name().value());
-    ArrayNode views = answer.putArray("attachments");
-    if (!all.isEmpty()) {
-      AttachedHosts.Survey survey = hosts.poll(volume.id());
-      all.forEach(each -> views.add(withContacts(view(volume, each), each, survey)));
-      SessionsResource.addMissingServers(answer, survey.silent());
+    if (all.isEmpty()) {
+      exchange.answer(new AttachmentList(volume.name().value(), List.of(), List.of()));
+      return;
     }
-    exchange.answer(answer);
+    AttachedHosts.Survey survey = hosts.poll(volume.id());
+    exchange.answer(
+        new AttachmentList(
+            volume.name().value(),
+            all.stream().map(each -> view(volume, each, contact(each, survey))).toList(),
+            SessionsResource.missing(survey.silent())));
   }
 
   private void attach(Exchange exchange) {
@@ -233,7 +237,7 @@ public final class AttachmentsResource implements AdminResource {
       // An initiator doesn't retry if a server with a stale access list refuses its first login.
       ending.spreadAccessLists();
     }
-    exchange.answer(view(volume, attached));
+    exchange.answer(view(volume, attached, null));
   }
 
   private void detach(Exchange exchange) {
@@ -320,49 +324,42 @@ public final class AttachmentsResource implements AdminResource {
     };
   }
 
-  private ObjectNode view(Volume volume, Attachment attachment) {
-    ObjectNode view =
-        Json.MAPPER
-            .createObjectNode()
-            .put("volume", volume.name().value())
-            .put("host", attachment.host())
-            .put("state", attachment.detaching() ? "detaching" : "attached")
-            .put("exclusive", attachment.exclusive())
-            .put("readOnly", attachment.readOnly())
-            .put("created", attachment.created().toString())
-            .put("initiator", attachment.initiator())
-            .put("target", volume.targetName())
-            .put("lun", 0)
-            .put("wwid", AttachedHosts.wwid(volume.id()))
-            .put("multipath", volume.live().multipath());
-    if (attachment.sealedSecret() != null) {
-      view.put("chapUser", attachment.chapUser());
-    }
-    portals.addTo(view);
-    return view;
+  private AttachmentView view(
+      Volume volume, Attachment attachment, AttachmentView.@Nullable Contact contact) {
+    return new AttachmentView(
+        volume.name().value(),
+        attachment.host(),
+        OpenEnum.of(
+            attachment.detaching()
+                ? AttachmentView.State.DETACHING
+                : AttachmentView.State.ATTACHED),
+        attachment.exclusive(),
+        attachment.readOnly(),
+        attachment.created(),
+        attachment.initiator(),
+        volume.targetName(),
+        /* lun= */ 0,
+        AttachedHosts.wwid(volume.id()),
+        volume.live().multipath(),
+        attachment.sealedSecret() == null ? null : attachment.chapUser(),
+        portals.now(),
+        contact);
   }
 
-  private ObjectNode withContacts(
-      ObjectNode view, Attachment attachment, AttachedHosts.Survey survey) {
-    List<AttachedHosts.Contact> contacts =
+  private AttachmentView.Contact contact(Attachment attachment, AttachedHosts.Survey survey) {
+    List<Long> silences =
         survey.contacts().stream()
             .filter(contact -> contact.initiator().equals(attachment.initiator()))
+            .map(AttachedHosts.Contact::silentMillis)
             .toList();
-    view.put("sessions", contacts.size());
-    contacts.stream()
-        .mapToLong(AttachedHosts.Contact::silentMillis)
-        .min()
-        .ifPresent(
-            millis ->
-                view.put("silentMillis", millis)
-                    .put(
-                        "lastHeard",
-                        clock
-                            .instant()
-                            .minusMillis(millis)
-                            .truncatedTo(ChronoUnit.MILLIS)
-                            .toString()));
-    return view;
+    if (silences.isEmpty()) {
+      return new AttachmentView.Contact(0, null, null);
+    }
+    long millis = Collections.min(silences);
+    return new AttachmentView.Contact(
+        silences.size(),
+        millis,
+        clock.instant().minusMillis(millis).truncatedTo(ChronoUnit.MILLIS));
   }
 
   private static String host(Exchange exchange) {

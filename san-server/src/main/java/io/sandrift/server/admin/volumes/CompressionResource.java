@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -13,6 +11,7 @@ import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.disks.DiskCompression;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.CompressionEstimate;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.volumes.CompressionEstimateView;
@@ -35,9 +34,14 @@ import java.util.concurrent.TimeoutException;
  * change of a volume's compression.
  */
 public final class CompressionResource implements AdminResource {
-  private static final String ESTIMATE = "admin.compression-estimate";
-  private static final String SHORTAGES = "admin.compression-shortages";
+  private static final Topic<LineageQuery, Estimate> ESTIMATE =
+      PeerQueries.topic("admin.compression-estimate", LineageQuery.class, Estimate.class);
+  private static final Topic<LineageQuery, String[]> SHORTAGES =
+      PeerQueries.topic("admin.compression-shortages", LineageQuery.class, String[].class);
   private static final Duration ESTIMATE_TIMEOUT = Duration.ofSeconds(15);
+
+  /** One server's part of an estimate. */
+  record Estimate(long usedBytes, long savedBytes, long coldSavedBytes) {}
 
   private final VolumeCatalog catalog;
   private final ServerStatus status;
@@ -58,9 +62,9 @@ public final class CompressionResource implements AdminResource {
     this.status = status;
     this.peers = peers;
     this.coordination = coordination;
-    peers.serve(ESTIMATE, (from, question) -> estimateHere(disks, lineage(question)));
+    peers.serve(ESTIMATE, (from, question) -> estimateHere(disks, question.id()));
     peers.serve(
-        SHORTAGES, (from, question) -> Json.MAPPER.valueToTree(disks.shortages(lineage(question))));
+        SHORTAGES, (from, question) -> disks.shortages(question.id()).toArray(String[]::new));
   }
 
   @Override
@@ -75,15 +79,17 @@ public final class CompressionResource implements AdminResource {
     long saved = 0;
     long coldSaved = 0;
     List<MissingServer> missing = new ArrayList<>();
-    for (Map.Entry<ServerId, PeerQueries.Reply> reply :
-        peers.askAll(status.running(), ESTIMATE, question(volume), ESTIMATE_TIMEOUT).entrySet()) {
-      JsonNode its = reply.getValue().view();
+    for (Map.Entry<ServerId, PeerQueries.Reply<Estimate>> reply :
+        peers
+            .askAll(status.running(), ESTIMATE, LineageQuery.of(volume), ESTIMATE_TIMEOUT)
+            .entrySet()) {
+      Estimate its = reply.getValue().view();
       if (its == null) {
         missing.add(new MissingServer(reply.getKey().value(), reply.getValue().missing()));
       } else {
-        used += its.path("usedBytes").asLong();
-        saved += its.path("savedBytes").asLong();
-        coldSaved += its.path("coldSavedBytes").asLong();
+        used += its.usedBytes();
+        saved += its.savedBytes();
+        coldSaved += its.coldSavedBytes();
       }
     }
     exchange.answer(
@@ -95,7 +101,7 @@ public final class CompressionResource implements AdminResource {
             missing));
   }
 
-  private JsonNode estimateHere(DiskCompression disks, VolumeId lineage) throws Exception {
+  private Estimate estimateHere(DiskCompression disks, VolumeId lineage) throws Exception {
     if (!estimating.tryAcquire()) {
       throw new Problem(429, "it is making another estimate; try again in a few seconds");
     }
@@ -103,11 +109,7 @@ public final class CompressionResource implements AdminResource {
       long used = disks.usedBytes(lineage);
       CompressionEstimate estimate =
           disks.estimate(lineage).get(ESTIMATE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      return Json.MAPPER
-          .createObjectNode()
-          .put("usedBytes", used)
-          .put("savedBytes", estimate.savedBytes())
-          .put("coldSavedBytes", estimate.coldSavedBytes());
+      return new Estimate(used, estimate.savedBytes(), estimate.coldSavedBytes());
     } catch (TimeoutException e) {
       throw new Problem(504, "its disks are too slow for an estimate");
     } finally {
@@ -130,9 +132,9 @@ public final class CompressionResource implements AdminResource {
   /** A server that doesn't answer stops decompressing by itself in time. */
   private void requireSpace(Volume before) {
     List<String> shortages = new ArrayList<>();
-    GatheredReplies.ask(status, peers, SHORTAGES, question(before))
+    GatheredReplies.ask(status, peers, SHORTAGES, LineageQuery.of(before))
         .views()
-        .forEach(disks -> disks.forEach(words -> shortages.add(words.asText())));
+        .forEach(disks -> shortages.addAll(List.of(disks)));
     if (!shortages.isEmpty()) {
       throw new Problem(
           409,
@@ -140,13 +142,5 @@ public final class CompressionResource implements AdminResource {
           "volume '%s' stays compressed, since its data would fill disks beyond %d %%: %s; add a disk, or delete volumes and purge them from the trash"
               .formatted(before.name(), Fullness.Level.FILLING.percent(), Words.listed(shortages)));
     }
-  }
-
-  private static JsonNode question(Volume volume) {
-    return Json.MAPPER.createObjectNode().put("lineage", volume.lineage().toString());
-  }
-
-  private static VolumeId lineage(JsonNode question) {
-    return VolumeId.parse(question.path("lineage").asText());
   }
 }

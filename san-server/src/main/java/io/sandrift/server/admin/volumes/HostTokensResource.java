@@ -2,7 +2,6 @@ package io.sandrift.server.admin.volumes;
 
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -14,6 +13,7 @@ import io.sandrift.server.admin.http.ValidTokens;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
+import io.sandrift.volume.api.access.HostTokenView;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -150,12 +150,7 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
     Made token = maker.make(volume.name().value(), grant.exclusive(), grant.readOnly());
     grants.put(Tokens.hash(token.bearer()), grant);
     exchange.secret();
-    exchange.answer(
-        Json.MAPPER
-            .createObjectNode()
-            .put("volume", volume.name().value())
-            .put("token", token.text())
-            .put("expires", grant.expires().toString()));
+    exchange.answer(new HostTokenView(volume.name().value(), token.text(), grant.expires()));
   }
 
   /**

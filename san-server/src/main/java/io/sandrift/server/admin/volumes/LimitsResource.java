@@ -108,7 +108,7 @@ public final class LimitsResource implements AdminResource {
                         limit.maxIops(),
                         caller.sees(new VolumeName(limit.protects())) ? limit.protects() : null))
             .orElse(null);
-    GatheredReplies traffic = use.ask(List.of(volume));
+    GatheredReplies<VolumeTrafficQuery.Rates> traffic = use.ask(List.of(volume));
     return new VolumeLimitsView(
         volume.name().value(),
         serviceClass,
@@ -117,7 +117,7 @@ public final class LimitsResource implements AdminResource {
         temporary,
         use.limitsInForce(volume),
         VolumeTrafficQuery.sum(volume, traffic),
-        traffic.missingServers());
+        traffic.missing());
   }
 
   private ClassLimitsView view(String serviceClass) {

@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -9,7 +7,10 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.trend.Capacity;
+import io.sandrift.volume.api.volumes.QuotaView;
 import io.sandrift.volume.placement.FreeSpaceByClass;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -48,23 +49,25 @@ public final class QuotaResource implements AdminResource {
     coordination.require();
     long free = capacity.freeBytes();
     boolean isFull = capacity.isFull();
-    ObjectNode answer =
-        Json.MAPPER.createObjectNode().put("freeBytes", isFull ? 0 : free).put("full", isFull);
-    if (exchange.flag("classes")) {
-      ObjectNode byClass = answer.putObject("freeBytesByClass");
-      FreeSpaceByClass space = classes.get();
-      for (String name : space.classes()) {
-        byClass.put(name, space.freeIn(name).values().stream().mapToLong(Long::longValue).sum());
-      }
-    }
-    clusterId.get().ifPresent(id -> answer.put("clusterId", id.toString()));
     Scope scope = exchange.caller().scope();
-    if (scope != null) {
-      answer
-          .put("prefix", scope.prefix())
-          .put("quotaBytes", scope.quotaBytes())
-          .put("usedBytes", quotas.usedBytes(scope));
+    exchange.answer(
+        new QuotaView(
+            isFull ? 0 : free,
+            isFull,
+            exchange.flag("classes") ? freeBytesByClass() : null,
+            clusterId.get().map(UUID::toString).orElse(null),
+            scope == null
+                ? null
+                : new QuotaView.Bound(
+                    scope.prefix(), scope.quotaBytes(), quotas.usedBytes(scope))));
+  }
+
+  private Map<String, Long> freeBytesByClass() {
+    Map<String, Long> byClass = new LinkedHashMap<>();
+    FreeSpaceByClass space = classes.get();
+    for (String name : space.classes()) {
+      byClass.put(name, space.freeIn(name).values().stream().mapToLong(Long::longValue).sum());
     }
-    exchange.answer(answer);
+    return byClass;
   }
 }

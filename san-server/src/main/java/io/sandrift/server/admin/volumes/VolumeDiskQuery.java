@@ -1,11 +1,10 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.disks.DiskShare;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.volumes.VolumeView.Place;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.balance.Standings;
@@ -28,7 +27,8 @@ import java.util.stream.IntStream;
  * Safe for all threads that may block.
  */
 public final class VolumeDiskQuery {
-  private static final String TOPIC = "admin.places";
+  private static final Topic<LineageQuery, DiskShare[]> TOPIC =
+      Topic.json("admin.places", LineageQuery.class, DiskShare[].class);
 
   private final Function<VolumeId, Optional<PartitionMap>> maps;
   private final Standings standings;
@@ -47,10 +47,7 @@ public final class VolumeDiskQuery {
     this.maps = maps;
     this.standings = standings;
     this.peers = peers;
-    peers.serve(
-        TOPIC,
-        (from, question) ->
-            Json.MAPPER.valueToTree(own.apply(VolumeId.parse(question.path("lineage").asText()))));
+    peers.serve(TOPIC, (from, question) -> own.apply(question.id()).toArray(DiskShare[]::new));
   }
 
   /**
@@ -68,13 +65,13 @@ public final class VolumeDiskQuery {
         .askAll(
             map.servers().stream().filter(answering::contains).toList(),
             TOPIC,
-            Json.MAPPER.createObjectNode().put("lineage", volume.lineage().toString()),
+            LineageQuery.of(volume),
             UsageQuery.TIMEOUT)
         .forEach(
             (server, reply) -> {
-              JsonNode view = reply.view();
+              DiskShare[] view = reply.view();
               if (view != null) {
-                shares.put(server, List.of(Json.MAPPER.convertValue(view, DiskShare[].class)));
+                shares.put(server, List.of(view));
               }
             });
     return view(map, volume.live().diskClass(), shares, standings);

@@ -1,20 +1,21 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.api.volumes.LimitsView;
 import io.sandrift.volume.api.volumes.TrafficView;
 import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -26,10 +27,17 @@ import java.util.function.Supplier;
  */
 public final class VolumeTrafficQuery {
 
-  private static final String TOPIC = "admin.traffic";
+  private static final Topic<String[], Rates> TOPIC =
+      Topic.json("admin.traffic", String[].class, Rates.class);
 
   /** Short, since lists of volumes wait for it. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /** The I/O at one server, without the volumes that have none. */
+  record Rates(@JsonValue Map<String, Traffic> byTarget) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Rates {}
+  }
 
   private final Qos qos;
   private final Supplier<Set<ServerId>> servers;
@@ -45,7 +53,7 @@ public final class VolumeTrafficQuery {
 
   /** Asks once, and gives the I/O of each of these volumes. */
   public Function<Volume, TrafficView> of(List<Volume> volumes) {
-    GatheredReplies answers = ask(volumes);
+    GatheredReplies<Rates> answers = ask(volumes);
     return volume -> sum(volume, answers);
   }
 
@@ -58,18 +66,18 @@ public final class VolumeTrafficQuery {
     return qos.loweredFor(volume.name().value());
   }
 
-  GatheredReplies ask(List<Volume> volumes) {
-    ArrayNode names = Json.MAPPER.createArrayNode();
-    volumes.forEach(volume -> names.add(volume.status().target().value()));
+  GatheredReplies<Rates> ask(List<Volume> volumes) {
+    String[] names =
+        volumes.stream().map(volume -> volume.status().target().value()).toArray(String[]::new);
     return GatheredReplies.from(peers.askAll(servers.get(), TOPIC, names, TIMEOUT));
   }
 
-  static TrafficView sum(Volume volume, GatheredReplies answers) {
+  static TrafficView sum(Volume volume, GatheredReplies<Rates> answers) {
     Traffic sum =
         answers.views().stream()
-            .map(answer -> answer.path(volume.status().target().value()))
-            .filter(JsonNode::isObject)
-            .map(use -> Json.MAPPER.convertValue(use, Traffic.class))
+            .map(
+                answer ->
+                    answer.byTarget().getOrDefault(volume.status().target().value(), Traffic.NONE))
             .reduce(Traffic.NONE, Traffic::plus);
     return view(sum);
   }
@@ -84,14 +92,14 @@ public final class VolumeTrafficQuery {
         seconds == 0 ? 0 : Math.round(100 * rates.heldSeconds() / seconds) / 100.0);
   }
 
-  private JsonNode here(JsonNode names) {
-    ObjectNode answer = Json.MAPPER.createObjectNode();
-    for (JsonNode name : names) {
-      Traffic use = qos.useOf(name.asText());
+  private Rates here(String[] names) {
+    Map<String, Traffic> rates = new LinkedHashMap<>();
+    for (String name : names) {
+      Traffic use = qos.useOf(name);
       if (!use.equals(Traffic.NONE)) {
-        answer.set(name.asText(), Json.MAPPER.valueToTree(use));
+        rates.put(name, use);
       }
     }
-    return answer;
+    return new Rates(rates);
   }
 }

@@ -1,8 +1,6 @@
 package io.sandrift.server.monitoring.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -98,30 +95,6 @@ public record AuditQuery(
 
   private boolean namesVolume(JsonNode entry) {
     return entry.path("volumes").valueStream().anyMatch(name -> name.asText().equals(volume));
-  }
-
-  /** Encodes the query for another server. */
-  public ObjectNode encode() {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("kinds", kinds.stream().map(AuditKind::toString).collect(Collectors.joining(",")))
-        .put("user", user)
-        .put("action", action)
-        .put("volume", volume)
-        .put("since", since.toString())
-        .put("until", until.toString())
-        .put("limit", limit);
-  }
-
-  public static AuditQuery decode(JsonNode node) {
-    return new AuditQuery(
-        AuditKind.parse(node.path("kinds").asText()),
-        node.path("user").asText(),
-        node.path("action").asText(),
-        node.path("volume").asText(),
-        Instant.parse(node.path("since").asText()),
-        Instant.parse(node.path("until").asText()),
-        node.path("limit").asInt());
   }
 
   private static String lowerCase(String text) {

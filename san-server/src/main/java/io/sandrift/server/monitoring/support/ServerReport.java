@@ -18,6 +18,7 @@ import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadInfo;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,16 +67,16 @@ public final class ServerReport {
   }
 
   /** The files' texts by their names, without secrets. */
-  public ObjectNode files(int mostLogCharacters) {
+  public Map<String, String> files(int mostLogCharacters) {
     Redaction hidden = redaction.get();
-    return Json.MAPPER
-        .createObjectNode()
-        .put("settings.json", settings().toPrettyString())
-        .put("system.json", hidden.json(system()).toPrettyString())
-        .put("log.txt", log(mostLogCharacters))
-        .put("internal-errors.txt", hidden.text(faults()))
-        .put("workers.json", Json.MAPPER.valueToTree(WorkerStats.all()).toPrettyString())
-        .put("threads.txt", hidden.text(threads()));
+    Map<String, String> files = new LinkedHashMap<>();
+    files.put("settings.json", settings().toPrettyString());
+    files.put("system.json", hidden.json(system()).toPrettyString());
+    files.put("log.txt", log(mostLogCharacters));
+    files.put("internal-errors.txt", hidden.text(faults()));
+    files.put("workers.json", Json.MAPPER.valueToTree(WorkerStats.all()).toPrettyString());
+    files.put("threads.txt", hidden.text(threads()));
+    return files;
   }
 
   /** The values in force by key, without secrets. */

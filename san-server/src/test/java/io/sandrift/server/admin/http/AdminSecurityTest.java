@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.cluster.UsersResource;
 import io.sandrift.server.admin.http.connection.RequestLimits;
 import io.sandrift.server.monitoring.audit.AuditKind;
@@ -83,8 +82,8 @@ class AdminSecurityTest {
       exchange.answer(count());
     }
 
-    private JsonNode count() {
-      return JsonNodeFactory.instance.objectNode().put("pokes", pokes.get());
+    private Count count() {
+      return new Count(pokes.get());
     }
   }
 
@@ -585,4 +584,6 @@ class AdminSecurityTest {
   private static String detail(HttpResponse<String> response) throws Exception {
     return JSON.readTree(response.body()).path("detail").asText();
   }
+
+  record Count(int pokes) {}
 }

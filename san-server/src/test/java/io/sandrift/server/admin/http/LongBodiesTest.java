@@ -2,7 +2,6 @@ package io.sandrift.server.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.AtLimit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,7 +63,7 @@ class LongBodiesTest {
 
   private static void answerMuch(Exchange exchange) {
     String much = "x".repeat(MutationHandler.MAX_KEPT_BYTES / 2);
-    exchange.answer(JsonNodeFactory.instance.objectNode().put("much", much));
+    exchange.answer(new Much(much));
   }
 
   @Test
@@ -119,4 +118,6 @@ class LongBodiesTest {
     }
     return client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
   }
+
+  record Much(String much) {}
 }

@@ -2,7 +2,7 @@ package io.sandrift.server.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.server.admin.http.connection.RequestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,11 +46,11 @@ class SlowCallersTest {
       routes
           .page("/wait", Role.ANYONE, exchange -> awaitRelease())
           .page("/health/ready", Role.ANYONE, exchange -> awaitRelease())
-          .page(
-              "/quick",
-              Role.ANYONE,
-              exchange -> exchange.answer(JsonNodeFactory.instance.objectNode()))
-          .post("/poke", Role.OPERATOR, exchange -> exchange.answer(exchange.body("a").raw("a")));
+          .page("/quick", Role.ANYONE, exchange -> exchange.answer(new Empty()))
+          .post(
+              "/poke",
+              Role.OPERATOR,
+              exchange -> exchange.answer(new Poke(exchange.body("a").raw("a"))));
     }
   }
 
@@ -240,4 +240,8 @@ class SlowCallersTest {
     }
     return false;
   }
+
+  record Empty() {}
+
+  record Poke(JsonNode a) {}
 }

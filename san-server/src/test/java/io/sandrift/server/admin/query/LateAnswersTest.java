@@ -2,10 +2,9 @@ package io.sandrift.server.admin.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.MemoryPeers;
+import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +15,9 @@ import org.junit.jupiter.api.Test;
 @Tag("D7")
 class LateAnswersTest {
   private static final ServerId A = new ServerId("a");
-  private static final JsonNode LATE = new TextNode("late");
+  private static final String LATE = "late";
+  private static final Topic<String, String> TOPIC =
+      PeerQueries.topic("admin.late", String.class, String.class);
 
   @Test
   void aQuestionToDistributionOutlastsItsStretchedCalls() {
@@ -37,13 +38,13 @@ class LateAnswersTest {
     try (MemoryPeers peers = new MemoryPeers(any -> true);
         PeerQueries questions = new PeerQueries(peers.at(A))) {
       questions.serve(
-          "admin.late",
+          TOPIC,
           (from, question) ->
-              new CompletableFuture<JsonNode>()
+              new CompletableFuture<String>()
                   .completeOnTimeout(LATE, 200, TimeUnit.MILLISECONDS)
                   .join());
 
-      assertThat(questions.ask(A, "admin.late", LATE, Duration.ofMillis(1))).isEqualTo(LATE);
+      assertThat(questions.ask(A, TOPIC, LATE, Duration.ofMillis(1))).isEqualTo(LATE);
     }
   }
 }

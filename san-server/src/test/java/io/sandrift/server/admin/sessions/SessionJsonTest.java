@@ -2,10 +2,10 @@ package io.sandrift.server.admin.sessions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Assignment;
+import io.sandrift.volume.api.sessions.AssignmentView;
+import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
@@ -22,30 +22,26 @@ class SessionJsonTest {
 
   @Test
   void aCopyThatIsBeingFilledIsStillLacking() {
-    ObjectNode view = Json.MAPPER.createObjectNode();
+    SessionView.Data data =
+        SessionData.of(
+            A,
+            List.of(
+                PartitionState.first(List.of(A, B)),
+                PartitionState.first(List.of(B, A)),
+                PartitionState.first(List.of(B, C)),
+                new PartitionState(2, List.of(A, B, C), List.of(B, C))));
 
-    SessionData.addTo(
-        view,
-        A,
-        List.of(
-            PartitionState.first(List.of(A, B)),
-            PartitionState.first(List.of(B, A)),
-            PartitionState.first(List.of(B, C)),
-            new PartitionState(2, List.of(A, B, C), List.of(B, C))));
-
-    assertThat(view.path("data")).hasToString("{\"primaryShare\":0.25,\"lackingShare\":0.5}");
+    assertThat(data).isEqualTo(new SessionView.Data(0.25, 0.5));
   }
 
   @Test
   void onlyAMoveOffAFullLinkHasAnExpectation() {
-    assertThat(
-            move(Map.of("link.before", 1.8, "link.after", 1.2, "share.toCopy", 0.5))
-                .path("expected"))
-        .hasToString("{\"linkBefore\":1.8,\"linkAfter\":1.2,\"shareToCopy\":0.5}");
-    assertThat(move(Map.of("benefit", 0.3)).has("expected")).isFalse();
+    assertThat(move(Map.of("link.before", 1.8, "link.after", 1.2, "share.toCopy", 0.5)).expected())
+        .isEqualTo(new AssignmentView.Expected(1.8, 1.2, 0.5));
+    assertThat(move(Map.of("benefit", 0.3)).expected()).isNull();
   }
 
-  private static ObjectNode move(Map<String, Double> numbers) {
+  private static AssignmentView move(Map<String, Double> numbers) {
     return SessionsResource.view(
         new Assignment(
             0,

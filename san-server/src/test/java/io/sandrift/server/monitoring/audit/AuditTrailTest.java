@@ -176,12 +176,6 @@ class AuditTrailTest {
     assertThat(summaries(AuditQuery.newest(3, AuditKind.values()))).hasSize(3).contains("PUT /x");
   }
 
-  @Test
-  void aQuerySurvivesEncodingForAnotherServer() {
-    AuditQuery query = query("ann", "drain", "db");
-    assertThat(AuditQuery.decode(query.encode())).isEqualTo(query);
-  }
-
   private void refuse(String address, String initiator) {
     trail.refused(
         new RefusedLogin(

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.ProblemView;
 import io.sandrift.volume.files.LocalToken;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
@@ -202,21 +204,20 @@ public final class AdminClient {
    * @param field the list's name in the answer
    * @return the answer as if it had come in one part
    */
-  public JsonNode list(String path, String field) {
-    String part = path + (path.indexOf('?') < 0 ? "?" : "&") + "limit=" + MAX_PAGE_SIZE;
-    JsonNode whole = get(part);
-    JsonNode next = whole.path("next");
-    while (next.isTextual() && whole.path(field) instanceof ArrayNode elements) {
-      JsonNode more = get(part + "&after=" + ApiPaths.encoded(next.asText()));
-      more.path(field).forEach(elements::add);
-      next = more.path("next");
+  public <T extends Record> Answer<T> list(String path, String field, Class<T> type) {
+    String first = path + (path.indexOf('?') < 0 ? "?" : "&") + "limit=" + MAX_PAGE_SIZE;
+    JsonNode whole = get(first);
+    String next = Answer.of(whole, Cursor.class).value().next();
+    while (next != null && Answer.part(whole, type, field) instanceof ArrayNode elements) {
+      JsonNode more = get(first + "&after=" + ApiPaths.encoded(next));
+      Answer.part(more, type, field).forEach(elements::add);
+      next = Answer.of(more, Cursor.class).value().next();
     }
-    return whole instanceof ObjectNode answer ? answer.without("next") : whole;
+    return Answer.of(((ObjectNode) whole).without("next"), type);
   }
 
-  public <T extends Record> Answer<T> list(String path, String field, Class<T> type) {
-    return Answer.of(list(path, field), type);
-  }
+  /** What all pages of lists have in common. */
+  record Cursor(@Nullable String next) {}
 
   /** Fetches a ZIP file. */
   public byte[] download(String path) {
@@ -256,8 +257,8 @@ public final class AdminClient {
    * Sends a PUT at most once, unlike {@link #put}, which Java silently repeats after a broken
    * connection. In this mode, Java drops the response's body if the status is 401.
    */
-  public JsonNode putOnce(String path, JsonNode body) {
-    return exchange("PUT", path, body, true).body();
+  public <T extends Record> Answer<T> putOnce(String path, JsonNode body, Class<T> type) {
+    return Answer.of(exchange("PUT", path, body, true).body(), type);
   }
 
   public JsonNode delete(String path) {
@@ -432,20 +433,20 @@ public final class AdminClient {
   }
 
   private CommandFailure refused(int status, byte[] answer) {
-    JsonNode problem;
+    ProblemView problem;
     try {
-      problem = Json.MAPPER.readTree(answer);
+      problem = AnswerJson.read(Json.MAPPER.readTree(answer), ProblemView.class);
     } catch (IOException e) {
-      problem = MissingNode.getInstance();
+      problem = new ProblemView("", "", status, "");
     }
-    String detail = problem.path("detail").asText("");
+    String detail = problem.detail();
     if (detail.isEmpty()) {
       detail = server + " answered HTTP " + status + "; is it a Sandrift server's admin address?";
     }
     if (status == 401) {
       detail += tokenAdvice;
     }
-    String type = problem.path("type").asText().replaceFirst(".*:", "");
+    String type = problem.type().replaceFirst(".*:", "");
     int code =
         switch (status) {
           case 404 -> ExitCode.NOT_FOUND;

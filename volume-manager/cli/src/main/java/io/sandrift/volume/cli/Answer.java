@@ -40,7 +40,11 @@ public record Answer<T extends Record>(T value, JsonNode json) {
    * @throws IllegalArgumentException if the record has no such field
    */
   public JsonNode part(String field) {
-    Class<?> type = value.getClass();
+    return part(json, value.getClass(), field);
+  }
+
+  /** The same for JSON that hasn't been read as its record. */
+  static JsonNode part(JsonNode json, Class<?> type, String field) {
     if (Arrays.stream(type.getRecordComponents()).noneMatch(c -> c.getName().equals(field))) {
       throw new IllegalArgumentException(type.getSimpleName() + " has no field " + field);
     }

@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -32,11 +31,15 @@ public final class ListOptions {
   /**
    * Fetches the page, or the whole list.
    *
-   * @param filters further parameters; empty parameters aren't sent, since an older server refuses
-   *     parameters that it doesn't know
+   * @param filters further parameters; the empty ones aren't sent
    */
-  public JsonNode fetch(
-      AdminClient client, String path, String field, String sort, Map<String, String> filters) {
+  public <T extends Record> Answer<T> fetch(
+      AdminClient client,
+      String path,
+      String field,
+      String sort,
+      Map<String, String> filters,
+      Class<T> type) {
     Map<String, String> parameters = new TreeMap<>(filters);
     parameters.put("search", search);
     parameters.put(
@@ -53,7 +56,9 @@ public final class ListOptions {
     parameters.values().removeIf(String::isEmpty);
     StringJoiner request = new StringJoiner("&", path + "?", "").setEmptyValue(path);
     parameters.forEach((name, value) -> request.add(name + "=" + ApiPaths.encoded(value)));
-    return isPaged() ? client.get(request.toString()) : client.list(request.toString(), field);
+    return isPaged()
+        ? client.get(request.toString(), type)
+        : client.list(request.toString(), field, type);
   }
 
   public boolean isSearch() {
@@ -71,12 +76,6 @@ public final class ListOptions {
         shown == 0
             ? "There is no page %d; the last is %d.".formatted(number(), (total - 1) / size() + 1)
             : "%d to %d of %d %s%s.".formatted(offset() + 1, offset() + shown, total, field, more));
-  }
-
-  /** The same for an answer that has no record. */
-  public void printPosition(JsonNode answer, String field, AdminMixin shared) {
-    printPosition(
-        answer.path(field).size(), answer.path("total").asInt(), answer.has("next"), field, shared);
   }
 
   private boolean isPaged() {

@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
@@ -18,16 +17,5 @@ public final class MissingServersWarning {
           "sandrift: the result is incomplete: " + ControlCharacters.escapeLine(server.reason()));
     }
     err.flush();
-  }
-
-  /** The same for an answer that has no record. */
-  public static void print(JsonNode answer, PrintWriter err) {
-    print(
-        answer
-            .path("missing")
-            .valueStream()
-            .map(server -> Answer.of(server, MissingServer.class).value())
-            .toList(),
-        err);
   }
 }

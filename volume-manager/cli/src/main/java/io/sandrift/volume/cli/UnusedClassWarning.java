@@ -1,10 +1,10 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.sessions.PolicyList;
 import io.sandrift.volume.text.SpellingSuggestion;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Warns when a command names a service class that no volume has. Any name is accepted as a class,
@@ -14,16 +14,14 @@ public final class UnusedClassWarning {
   private UnusedClassWarning() {}
 
   public static void print(String name, AdminClient client, PrintWriter err) {
-    JsonNode counts = client.get("/v1/policies").path("volumeCounts");
-    if (!counts.isObject() || counts.has(name)) {
+    Set<String> used = client.get("/v1/policies", PolicyList.class).value().volumeCounts().keySet();
+    if (used.contains(name)) {
       return;
     }
-    List<String> used = new ArrayList<>();
-    counts.fieldNames().forEachRemaining(used::add);
     err.printf(
         "No volume is of class '%s' yet; %s'sandrift volume create NAME --size 10GiB --service-class %s' makes one.%n",
         name,
-        SpellingSuggestion.to(name, used)
+        SpellingSuggestion.to(name, List.copyOf(used))
             .map(near -> "did you mean '" + near + "'? Otherwise ")
             .orElse(""),
         name);

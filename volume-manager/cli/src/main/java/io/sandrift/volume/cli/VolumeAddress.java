@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.PassView;
 import io.sandrift.volume.api.users.CallerView;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
@@ -71,12 +71,8 @@ public final class VolumeAddress {
       request.put("initiator", initiator);
     }
     try {
-      JsonNode pass = server().post(name.path() + "/access/pass", request);
-      return Optional.of(
-          new Pass(
-              pass.path("initiator").asText(),
-              pass.path("user").asText(),
-              pass.path("secret").asText()));
+      PassView pass = server().post(name.path() + "/access/pass", request, PassView.class).value();
+      return Optional.of(new Pass(pass.initiator(), pass.user(), pass.secret()));
     } catch (CommandFailure e) {
       if (e.exitCode() == ExitCode.DENIED || e.exitCode() == ExitCode.NOT_FOUND) {
         return Optional.empty();

@@ -55,7 +55,8 @@ class AdminClientTest {
 
   @Test
   void aListThatComesInPartsIsPutTogether() {
-    JsonNode whole = client("http://%s/v1").list("/v1/things?kind=x", "things");
+    JsonNode whole =
+        client("http://%s/v1").list("/v1/things?kind=x", "things", Things.class).json();
     assertThat(whole).hasToString("{\"things\":[\"a\",\"b\",\"c\"]}");
     assertThat(asked).hasSize(2).allMatch(query -> query.startsWith("kind=x&limit="));
   }
@@ -193,4 +194,6 @@ class AdminClientTest {
     String address = "127.0.0.1:" + server.getAddress().getPort();
     return AdminClient.at(form.formatted(address), null, null);
   }
+
+  record Things(List<String> things) {}
 }

@@ -1,7 +1,5 @@
 package io.sandrift.deploy.csi.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.ChapKey;
@@ -11,6 +9,9 @@ import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentView;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -45,7 +46,7 @@ public final class AttachmentCalls {
                 () ->
                     CsiException.notFound(
                         "'" + node + "' is not the id of a node that runs this driver"));
-    if (hasState(volume, host, "detaching")) {
+    if (hasState(volume, host, AttachmentView.State.DETACHING)) {
       fence(volume, host);
     }
     ObjectNode body =
@@ -55,7 +56,9 @@ public final class AttachmentCalls {
             .put("readOnly", use.isReadOnly() || request.getReadonly());
     key.ifPresent(known -> body.put("secret", known.secret(volume, host)));
     return Csi.PublishVolumeResponse.newBuilder()
-        .putAllPublishContext(PublishContext.of(Login.of(cluster.put(path(volume, host), body))))
+        .putAllPublishContext(
+            PublishContext.of(
+                Login.of(cluster.put(path(volume, host), body, AttachmentView.class))))
         .build();
   }
 
@@ -79,13 +82,13 @@ public final class AttachmentCalls {
   }
 
   private void fence(String volume, Predicate<String> isChosen) {
-    Optional<JsonNode> all = ClusterApiClient.ifFound(() -> all(volume));
+    Optional<AttachmentList> all = ClusterApiClient.ifFound(() -> all(volume));
     cluster.requireVisible(volume);
-    for (JsonNode each : all.orElse(MissingNode.getInstance()).path("attachments")) {
-      String host = each.path("host").asText();
+    for (AttachmentView each : all.map(AttachmentList::attachments).orElse(List.of())) {
+      String host = each.host();
       if (isChosen.test(host)) {
         // A server that hangs may act on the request much later, when the host is attached anew.
-        String path = path(volume, host) + "?initiator=" + each.path("initiator").asText();
+        String path = path(volume, host) + "?initiator=" + each.initiator();
         ClusterApiClient.ifFound(() -> cluster.delete(path));
       }
     }
@@ -93,41 +96,38 @@ public final class AttachmentCalls {
 
   /** Whether the host may have sent anything to the volume within that time. */
   public boolean wasActive(String volume, String host, Duration within) {
-    JsonNode all = all(volume);
-    return !all.path("missing").isEmpty()
+    AttachmentList all = all(volume);
+    return !all.missing().isEmpty()
         || of(host, all)
-            .filter(each -> each.path("silentMillis").asLong(Long.MAX_VALUE) < within.toMillis())
+            .map(AttachmentView::silentMillis)
+            .filter(millis -> millis < within.toMillis())
             .isPresent();
   }
 
   /** Whether the host is attached, and its fence hasn't begun. */
   public boolean isAttached(String volume, String host) {
-    return hasState(volume, host, "attached");
+    return hasState(volume, host, AttachmentView.State.ATTACHED);
   }
 
   /** The hosts that a volume is attached to, without asking all servers. */
   List<String> hostsOf(String volume) {
-    return ClusterApiClient.ifFound(() -> cluster.get(ClusterApiClient.volume(volume) + "/access"))
-        .map(access -> access.path("attachedHosts").valueStream().map(JsonNode::asText).toList())
+    return ClusterApiClient.ifFound(
+            () -> cluster.get(ClusterApiClient.volume(volume) + "/access", AccessView.class))
+        .map(AccessView::attachedHosts)
         .orElse(List.of());
   }
 
-  private boolean hasState(String volume, String host, String state) {
+  private boolean hasState(String volume, String host, AttachmentView.State state) {
     return hostsOf(volume).contains(host)
-        && of(host, all(volume))
-            .filter(each -> each.path("state").asText().equals(state))
-            .isPresent();
+        && of(host, all(volume)).filter(each -> each.state().is(state)).isPresent();
   }
 
-  private JsonNode all(String volume) {
-    return cluster.get(ClusterApiClient.volume(volume) + "/attachments");
+  private AttachmentList all(String volume) {
+    return cluster.get(ClusterApiClient.volume(volume) + "/attachments", AttachmentList.class);
   }
 
-  private static Optional<JsonNode> of(String host, JsonNode all) {
-    return all.path("attachments")
-        .valueStream()
-        .filter(each -> each.path("host").asText().equalsIgnoreCase(host))
-        .findAny();
+  private static Optional<AttachmentView> of(String host, AttachmentList all) {
+    return all.attachments().stream().filter(each -> each.host().equalsIgnoreCase(host)).findAny();
   }
 
   private static String path(String volume, String host) {

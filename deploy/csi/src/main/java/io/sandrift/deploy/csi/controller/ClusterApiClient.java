@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.CsiNames;
+import io.sandrift.volume.api.volumes.QuotaView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,10 +91,6 @@ public final class ClusterApiClient {
     }
   }
 
-  public JsonNode get(String path) {
-    return ask(server -> server.get(path));
-  }
-
   public <T extends Record> T get(String path, Class<T> type) {
     return ask(server -> server.get(path, type)).value();
   }
@@ -160,9 +158,9 @@ public final class ClusterApiClient {
    */
   private AdminClient verified(AdminClient server) {
     if (!verified.contains(server)) {
-      JsonNode quota;
+      QuotaView quota;
       try {
-        quota = server.get("/v1/quota");
+        quota = server.get("/v1/quota", QuotaView.class).value();
       } catch (CommandFailure failure) {
         throw failure.exitCode() == ExitCode.NOT_FOUND
             ? new CommandFailure(
@@ -170,7 +168,7 @@ public final class ClusterApiClient {
                 "it is no Sandrift server with attachments; check the address, or upgrade it")
             : failure;
       }
-      String theirs = quota.path("clusterId").asText();
+      String theirs = Objects.requireNonNullElse(quota.clusterId(), "");
       id.compareAndSet("", theirs);
       if (!theirs.equals(id.get())) {
         throw new CommandFailure(
@@ -181,7 +179,7 @@ public final class ClusterApiClient {
                 + id.get()
                 + "; correct the driver's addresses");
       }
-      tokenPrefix = quota.path("prefix").asText("");
+      tokenPrefix = quota.bound() == null ? "" : quota.bound().prefix();
       if (!prefix.startsWith(tokenPrefix)) {
         throw CsiException.precondition(
             "the driver's token is bound to '%s', and its prefix is '%s'; make them the same"

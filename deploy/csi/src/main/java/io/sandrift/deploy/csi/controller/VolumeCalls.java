@@ -12,6 +12,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.api.volumes.PropertiesView;
+import io.sandrift.volume.api.volumes.QuotaView;
 import io.sandrift.volume.api.volumes.RelativesView;
 import io.sandrift.volume.api.volumes.VolumeDefaultsView;
 import io.sandrift.volume.api.volumes.VolumeList;
@@ -22,6 +23,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -230,19 +232,19 @@ final class VolumeCalls {
             ? asked.path("replicas").asInt()
             : cluster.get("/v1/volume-defaults", VolumeDefaultsView.class).replicas();
     String diskClass = asked.path("diskClass").asText().toLowerCase(Locale.ROOT);
-    JsonNode space =
-        diskClass.isEmpty() ? cluster.get("/v1/quota") : cluster.get("/v1/quota?classes=true");
-    long all = space.path("freeBytes").asLong();
-    JsonNode byClass = space.path("freeBytesByClass");
-    long inClass = byClass.isEmpty() ? all : byClass.path(diskClass).asLong();
-    long free = Math.min(all, inClass) / Math.max(1, replicas);
-    long quota = space.path("quotaBytes").asLong();
-    return Csi.GetCapacityResponse.newBuilder()
-        .setAvailableCapacity(
-            quota == 0
-                ? free
-                : Math.min(free, Math.max(0, quota - space.path("usedBytes").asLong())))
-        .build();
+    QuotaView space =
+        cluster.get(diskClass.isEmpty() ? "/v1/quota" : "/v1/quota?classes=true", QuotaView.class);
+    Map<String, Long> byClass = space.freeBytesByClass();
+    long inClass =
+        byClass == null || byClass.isEmpty()
+            ? space.freeBytes()
+            : byClass.getOrDefault(diskClass, 0L);
+    long free = Math.min(space.freeBytes(), inClass) / Math.max(1, replicas);
+    QuotaView.Bound bound = space.bound();
+    if (bound != null && bound.quotaBytes() != 0) {
+      free = Math.min(free, Math.max(0, bound.quotaBytes() - bound.usedBytes()));
+    }
+    return Csi.GetCapacityResponse.newBuilder().setAvailableCapacity(free).build();
   }
 
   /**
@@ -250,7 +252,7 @@ final class VolumeCalls {
    * exempt, since they can still be read.
    */
   private void requireFreeSpace() {
-    if (cluster.get("/v1/quota").path("full").asBoolean()) {
+    if (cluster.get("/v1/quota", QuotaView.class).full()) {
       throw new CsiException(
           Status.Code.RESOURCE_EXHAUSTED,
           "the Sandrift cluster is full; delete claims or snapshots, or add space (see 'sandrift cluster capacity'). The claim is then bound by itself");

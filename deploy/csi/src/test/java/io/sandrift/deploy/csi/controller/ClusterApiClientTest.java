@@ -3,6 +3,7 @@ package io.sandrift.deploy.csi.controller;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.volume.api.volumes.VolumeList;
 import io.sandrift.volume.cli.AdminOption;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +24,7 @@ class ClusterApiClientTest {
           CommandLine.populateCommand(new AdminOption(), "--admin", first + "," + second);
       ClusterApiClient cluster = new ClusterApiClient(admin.connectAll(), "", "k8s-");
 
-      assertThatThrownBy(() -> cluster.get("/v1/volumes"))
+      assertThatThrownBy(() -> cluster.get("/v1/volumes", VolumeList.class))
           .isInstanceOf(CsiException.class)
           .hasMessageContainingAll("the chart's addresses", first, second, "refused")
           .hasMessageNotContainingAny("--admin", "sandrift demo");

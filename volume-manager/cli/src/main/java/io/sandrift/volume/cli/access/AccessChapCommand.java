@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -82,13 +83,17 @@ final class AccessChapCommand implements Runnable {
           "--initiator is for users that initiators prove themselves as, --mutual for the target");
     }
     AdminClient server = shared.connect();
-    JsonNode before = server.get(AccessCommand.path(volume));
+    Answer<AccessView> before = server.get(AccessCommand.path(volume), AccessView.class);
     String path = AccessCommand.path(volume) + (mutual ? "/mutual-chap" : "/chap");
-    JsonNode access;
+    Answer<AccessView> access;
     if (remove) {
-      access = server.delete(path + "?user=" + ApiPaths.encoded(user) + disconnect.parameters());
+      access =
+          server.delete(
+              path + "?user=" + ApiPaths.encoded(user) + disconnect.parameters(), AccessView.class);
       AccessCommand.requireChanged(
-          before, server.get(AccessCommand.path(volume)), "such CHAP user, '" + user + "'");
+          before,
+          server.get(AccessCommand.path(volume), AccessView.class),
+          "such CHAP user, '" + user + "'");
     } else {
       ObjectNode body = JsonNodeFactory.instance.objectNode().put("user", user);
       if (secretFile != null) {
@@ -98,7 +103,7 @@ final class AccessChapCommand implements Runnable {
         ArrayNode names = body.putArray("initiators");
         initiators.stream().filter(name -> !name.isEmpty()).forEach(names::add);
       }
-      access = server.put(path, disconnect.in(body));
+      access = server.put(path, disconnect.in(body), AccessView.class);
     }
     DisconnectOption.print(shared, access);
   }

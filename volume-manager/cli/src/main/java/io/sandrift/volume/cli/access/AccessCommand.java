@@ -1,11 +1,14 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeArgument;
+import java.util.List;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** {@code sandrift access}: the commands that control which initiators may log in to a volume. */
@@ -47,60 +50,57 @@ public final class AccessCommand {
    * @throws CommandFailure if there was no such entry, because the intended entry may exist under
    *     another name
    */
-  static void requireChanged(JsonNode before, JsonNode after, String what) {
+  static void requireChanged(Answer<AccessView> before, Answer<AccessView> after, String what) {
     if (before.equals(after)) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "volume '"
-              + after.path("volume").asText()
+              + after.value().volume()
               + "' has no "
               + what
               + "; 'sandrift access list' shows what it has");
     }
   }
 
-  private static String session(JsonNode session) {
-    return session.path("client").asText()
-        + " from "
-        + session.path("address").asText()
-        + " at "
-        + session.path("server").asText();
+  private static String session(AccessView.Session session) {
+    return session.client() + " from " + session.address() + " at " + session.server();
   }
 
-  static TextTable table(JsonNode access) {
+  static TextTable table(AccessView access) {
     TextTable table =
         TextTable.ofPairs()
-            .row("Volume", access.path("volume").asText())
+            .row("Volume", access.volume())
             .row(
                 "Open",
-                access.path("open").asBoolean()
+                access.open()
                     ? "yes, to all whom no rule denies"
                     : "no, only to whom a rule allows");
     access
-        .path("attachedHosts")
+        .attachedHosts()
         .forEach(
-            host ->
-                table.row(
-                    "Attached", host.asText() + "; hosts without an attachment are kept out"));
-    for (JsonNode rule : access.path("rules")) {
+            host -> table.row("Attached", host + "; hosts without an attachment are kept out"));
+    for (AccessView.Rule rule : access.rules()) {
       StringJoiner who = new StringJoiner(" from ");
-      who.add(
-          rule.path("initiator").asText().isEmpty() ? "anyone" : rule.path("initiator").asText());
-      if (!rule.path("network").asText().isEmpty()) {
-        who.add(rule.path("network").asText());
+      who.add(rule.initiator().isEmpty() ? "anyone" : rule.initiator());
+      if (!rule.network().isEmpty()) {
+        who.add(rule.network());
       }
-      table.row(rule.path("allow").asBoolean() ? "Allow" : "Deny", who.toString());
+      table.row(rule.allow() ? "Allow" : "Deny", who.toString());
     }
-    for (JsonNode user : access.path("chapUsers")) {
+    for (String user : access.chapUsers()) {
       StringJoiner only = new StringJoiner(", ", ", for ", " alone").setEmptyValue("");
-      access.path("chapInitiators").path(user.asText()).forEach(name -> only.add(name.asText()));
-      table.row("CHAP user", user.asText() + only);
+      access.chapInitiators().getOrDefault(user, List.of()).forEach(only::add);
+      table.row("CHAP user", user + only);
     }
-    if (access.has("mutualUser")) {
-      table.row("Target's CHAP", access.path("mutualUser").asText());
+    if (access.mutualUser() != null) {
+      table.row("Target's CHAP", access.mutualUser());
     }
-    access.path("sessions").forEach(session -> table.row("Still there", session(session)));
-    access.path("disconnected").forEach(session -> table.row("Disconnected", session(session)));
+    Stream.ofNullable(access.sessions())
+        .flatMap(List::stream)
+        .forEach(session -> table.row("Still there", session(session)));
+    Stream.ofNullable(access.disconnected())
+        .flatMap(List::stream)
+        .forEach(session -> table.row("Disconnected", session(session)));
     return table;
   }
 }

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
@@ -23,7 +23,7 @@ final class AccessListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode access = shared.connect().get(AccessCommand.path(volume));
-    shared.print(access, () -> AccessCommand.table(access));
+    shared.print(
+        shared.connect().get(AccessCommand.path(volume), AccessView.class), AccessCommand::table);
   }
 }

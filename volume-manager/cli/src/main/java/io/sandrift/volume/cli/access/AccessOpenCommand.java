@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -19,7 +20,7 @@ abstract class AccessOpenCommand implements Runnable {
       footer = "  sandrift access open scratch")
   static final class Open extends AccessOpenCommand {
     @Override
-    JsonNode change(AdminClient server, String path) {
+    Answer<AccessView> change(AdminClient server, String path) {
       return set(server, path, true);
     }
   }
@@ -35,9 +36,11 @@ abstract class AccessOpenCommand implements Runnable {
     @Mixin private DisconnectOption disconnect = new DisconnectOption();
 
     @Override
-    JsonNode change(AdminClient server, String path) {
+    Answer<AccessView> change(AdminClient server, String path) {
       return server.put(
-          path, disconnect.in(JsonNodeFactory.instance.objectNode().put("open", false)));
+          path,
+          disconnect.in(JsonNodeFactory.instance.objectNode().put("open", false)),
+          AccessView.class);
     }
   }
 
@@ -45,15 +48,16 @@ abstract class AccessOpenCommand implements Runnable {
 
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
-  abstract JsonNode change(AdminClient server, String path);
+  abstract Answer<AccessView> change(AdminClient server, String path);
 
   @Override
   public void run() {
-    JsonNode access = change(shared.connect(), AccessCommand.path(volume) + "/open");
+    Answer<AccessView> access = change(shared.connect(), AccessCommand.path(volume) + "/open");
     DisconnectOption.print(shared, access);
   }
 
-  static JsonNode set(AdminClient server, String path, boolean open) {
-    return server.put(path, JsonNodeFactory.instance.objectNode().put("open", open));
+  static Answer<AccessView> set(AdminClient server, String path, boolean open) {
+    return server.put(
+        path, JsonNodeFactory.instance.objectNode().put("open", open), AccessView.class);
   }
 }

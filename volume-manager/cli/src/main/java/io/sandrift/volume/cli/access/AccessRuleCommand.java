@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeArgument;
@@ -26,16 +27,16 @@ abstract class AccessRuleCommand implements Runnable {
       })
   static final class Allow extends AccessRuleCommand {
     @Override
-    JsonNode change(AdminClient server, String path) {
-      return server.put(path, rule(true));
+    Answer<AccessView> change(AdminClient server, String path) {
+      return server.put(path, rule(true), AccessView.class);
     }
 
     @Override
-    Optional<String> warning(JsonNode access) {
-      return access.path("open").asBoolean() && access.path("attachedHosts").isEmpty()
+    Optional<String> warning(AccessView access) {
+      return access.open() && access.attachedHosts().isEmpty()
           ? Optional.of(
               "Warning: the volume is open, so all hosts may still log in; run 'sandrift access close %s'."
-                  .formatted(access.path("volume").asText()))
+                  .formatted(access.volume()))
           : Optional.empty();
     }
   }
@@ -54,8 +55,8 @@ abstract class AccessRuleCommand implements Runnable {
     @Mixin private DisconnectOption disconnect = new DisconnectOption();
 
     @Override
-    JsonNode change(AdminClient server, String path) {
-      return server.put(path, disconnect.in(rule(false)));
+    Answer<AccessView> change(AdminClient server, String path) {
+      return server.put(path, disconnect.in(rule(false)), AccessView.class);
     }
   }
 
@@ -70,18 +71,19 @@ abstract class AccessRuleCommand implements Runnable {
     @Mixin private DisconnectOption disconnect = new DisconnectOption();
 
     @Override
-    JsonNode change(AdminClient server, String path) {
+    Answer<AccessView> change(AdminClient server, String path) {
       String list = path.replace("/rules", "");
-      JsonNode before = server.get(list);
-      JsonNode answer =
+      Answer<AccessView> before = server.get(list, AccessView.class);
+      Answer<AccessView> answer =
           server.delete(
               path
                   + "?initiator="
                   + ApiPaths.encoded(initiator)
                   + "&network="
                   + ApiPaths.encoded(network)
-                  + disconnect.parameters());
-      AccessCommand.requireChanged(before, server.get(list), "rule about these");
+                  + disconnect.parameters(),
+              AccessView.class);
+      AccessCommand.requireChanged(before, server.get(list, AccessView.class), "rule about these");
       return answer;
     }
   }
@@ -104,20 +106,20 @@ abstract class AccessRuleCommand implements Runnable {
 
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
-  abstract JsonNode change(AdminClient server, String path);
+  abstract Answer<AccessView> change(AdminClient server, String path);
 
   @Override
   public void run() {
     if (initiator.isEmpty() && network.isEmpty()) {
       throw shared.misuse("say whom it is about: --initiator, --network, or both");
     }
-    JsonNode access = change(shared.connect(), AccessCommand.path(volume) + "/rules");
+    Answer<AccessView> access = change(shared.connect(), AccessCommand.path(volume) + "/rules");
     DisconnectOption.print(shared, access);
-    warning(access).ifPresent(shared::note);
+    warning(access.value()).ifPresent(shared::note);
   }
 
   /** Present if the changed list doesn't do what the user probably wants. */
-  Optional<String> warning(JsonNode access) {
+  Optional<String> warning(AccessView access) {
     return Optional.empty();
   }
 

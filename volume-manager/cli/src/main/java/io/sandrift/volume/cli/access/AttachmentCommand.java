@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.VolumeArgument;
 import picocli.CommandLine.Command;
@@ -39,8 +39,8 @@ public final class AttachmentCommand {
     return path(volume) + "/" + ApiPaths.encoded(host);
   }
 
-  static String mode(JsonNode attachment) {
-    return (attachment.path("exclusive").asBoolean() ? "exclusive" : "shared")
-        + (attachment.path("readOnly").asBoolean() ? ", read-only" : "");
+  static String mode(AttachmentView attachment) {
+    return (attachment.exclusive() ? "exclusive" : "shared")
+        + (attachment.readOnly() ? ", read-only" : "");
   }
 }

@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -56,24 +56,23 @@ final class AttachmentCreateCommand implements Runnable {
     if (secretFile != null) {
       body.put("secret", AccessChapCommand.secret(secretFile));
     }
-    JsonNode attachment = shared.connect().put(AttachmentCommand.path(volume, host), body);
-    shared.print(attachment, () -> table(attachment));
+    shared.print(
+        shared.connect().put(AttachmentCommand.path(volume, host), body, AttachmentView.class),
+        AttachmentCreateCommand::table);
   }
 
-  private static TextTable table(JsonNode attachment) {
+  private static TextTable table(AttachmentView attachment) {
     TextTable table =
         TextTable.ofPairs()
-            .row(
-                "Host",
-                attachment.path("host").asText() + " (" + AttachmentCommand.mode(attachment) + ")")
-            .row("Initiator name", attachment.path("initiator").asText())
-            .row("Target", attachment.path("target").asText())
-            .row("WWID", attachment.path("wwid").asText());
-    if (attachment.has("chapUser")) {
-      table.row("CHAP user", attachment.path("chapUser").asText());
+            .row("Host", attachment.host() + " (" + AttachmentCommand.mode(attachment) + ")")
+            .row("Initiator name", attachment.initiator())
+            .row("Target", attachment.target())
+            .row("WWID", attachment.wwid());
+    if (attachment.chapUser() != null) {
+      table.row("CHAP user", attachment.chapUser());
     }
-    attachment.path("groupPortals").forEach(portal -> table.row("Group portal", portal.asText()));
-    attachment.path("portals").forEach(portal -> table.row("Portal", portal.asText()));
+    attachment.addresses().groupPortals().forEach(portal -> table.row("Group portal", portal));
+    attachment.addresses().portals().forEach(portal -> table.row("Portal", portal));
     return table;
   }
 }

@@ -1,6 +1,8 @@
 package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -36,7 +38,13 @@ final class AttachmentDeleteCommand implements Runnable {
   public void run() {
     AdminClient server = shared.connect();
     List<String> hosts =
-        server.get(AttachmentCommand.path(volume)).path("attachments").findValuesAsText("host");
+        server
+            .get(AttachmentCommand.path(volume), AttachmentList.class)
+            .value()
+            .attachments()
+            .stream()
+            .map(AttachmentView::host)
+            .toList();
     // The API reports an unknown host as detached. A user who mistypes the name must not believe
     // that the host is fenced.
     if (!hosts.contains(host.toLowerCase(Locale.ROOT))) {

@@ -1,6 +1,8 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -23,22 +25,23 @@ final class AttachmentListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = shared.connect().get(AttachmentCommand.path(volume));
-    shared.print(answer, () -> table(answer));
-    answer.path("missing").forEach(server -> shared.err().println(server.path("reason").asText()));
+    Answer<AttachmentList> answer =
+        shared.connect().get(AttachmentCommand.path(volume), AttachmentList.class);
+    shared.print(answer, AttachmentListCommand::table);
+    answer.value().missing().forEach(server -> shared.err().println(server.reason()));
   }
 
-  private static TextTable table(JsonNode answer) {
+  private static TextTable table(AttachmentList answer) {
     TextTable table =
         TextTable.headed("HOST", "STATE", "MODE", "SESSIONS", "LAST HEARD", "INITIATOR");
-    for (JsonNode each : answer.path("attachments")) {
+    for (AttachmentView each : answer.attachments()) {
       table.row(
-          each.path("host").asText(),
-          each.path("state").asText(),
+          each.host(),
+          each.state().text(),
           AttachmentCommand.mode(each),
-          each.path("sessions").asText(),
-          each.has("silentMillis") ? each.path("silentMillis").asLong() / 1000 + " s ago" : "-",
-          each.path("initiator").asText());
+          each.contact() == null ? "-" : Integer.toString(each.contact().sessions()),
+          each.silentMillis() != null ? each.silentMillis() / 1000 + " s ago" : "-",
+          each.initiator());
     }
     return table;
   }

@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.HostTokenView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -51,17 +52,22 @@ final class AttachmentTokenCommand implements Runnable {
             .objectNode()
             .put("exclusive", !isShared)
             .put("readOnly", isReadOnly);
-    JsonNode made =
-        shared.connect().post(volume.path() + "/tokens", UserCommand.withLifetime(body, expires));
+    Answer<HostTokenView> made =
+        shared
+            .connect()
+            .post(
+                volume.path() + "/tokens",
+                UserCommand.withLifetime(body, expires),
+                HostTokenView.class);
     if (!shared.isTable()) {
-      shared.print(made, TextTable::ofPairs);
+      shared.print(made.json(), TextTable::ofPairs);
       return;
     }
-    shared.out().println(made.path("token").asText());
+    shared.out().println(made.value().token());
     shared.out().flush();
     shared.note(
         "Valid for one host, until "
-            + made.path("expires").asText()
+            + made.value().expires()
             + ". There, run this, and paste the token when it asks: sandrift host attach");
   }
 }

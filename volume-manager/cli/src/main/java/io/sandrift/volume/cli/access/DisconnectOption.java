@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Option;
@@ -41,22 +42,21 @@ final class DisconnectOption {
   }
 
   /** Prints the changed list, and how to end the remaining sessions that it no longer allows. */
-  static void print(VolumeMixin shared, JsonNode access) {
-    shared.print(access, () -> AccessCommand.table(access));
-    if (!access.path("sessions").isEmpty()) {
-      shared.note(remaining(access));
+  static void print(VolumeMixin shared, Answer<AccessView> answer) {
+    shared.print(answer, AccessCommand::table);
+    AccessView access = answer.value();
+    if (access.sessions() != null && !access.sessions().isEmpty()) {
+      shared.note(remaining(access.sessions().size(), access.disconnected() != null));
     }
-    MissingServersWarning.print(access, shared.err());
+    MissingServersWarning.print(access.missing(), shared.err());
   }
 
   /** Describes the remaining sessions that the list no longer allows. */
-  static String remaining(JsonNode access) {
-    int count = access.path("sessions").size();
+  static String remaining(int count, boolean triedToDisconnect) {
     return (count == 1 ? "1 session remains" : count + " sessions remain")
         + " whose login is no longer allowed; "
-        + (access.has("disconnected")
-            ? "to end such a session failed, as its server doesn't answer or is of an older"
-                + " version."
+        + (triedToDisconnect
+            ? "to end such a session failed, as its server doesn't answer."
             : "the same command with --disconnect ends such sessions.");
   }
 }

@@ -33,7 +33,7 @@ final class AuditStatusCommand implements Runnable {
     if (!answer.value().copyEnabled()) {
       shared.note("The audit log has no second copy; 'sandrift audit copy on' keeps one.");
     }
-    MissingServersWarning.print(answer.json(), shared.err());
+    MissingServersWarning.print(answer.value().missing(), shared.err());
   }
 
   private static TextTable table(AuditStatusView status) {

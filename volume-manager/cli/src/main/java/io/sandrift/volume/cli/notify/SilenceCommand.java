@@ -2,6 +2,7 @@ package io.sandrift.volume.cli.notify;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.notify.SilenceView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.text.Durations;
 import java.util.List;
@@ -70,7 +71,8 @@ final class SilenceCommand implements Runnable {
             .put("server", server)
             .put("volume", volume)
             .put("reason", reason);
-    JsonNode silence = shared.connect().post(NotifyCommand.SILENCES, body);
-    shared.print(silence, () -> SilenceListCommand.table(List.of(silence)));
+    shared.print(
+        shared.connect().post(NotifyCommand.SILENCES, body, SilenceView.class),
+        silence -> SilenceListCommand.table(List.of(silence)));
   }
 }

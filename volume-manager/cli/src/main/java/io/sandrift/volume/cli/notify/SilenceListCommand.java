@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.notify;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.notify.SilenceList;
+import io.sandrift.volume.api.notify.SilenceView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.TextTable;
-import java.time.Instant;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -22,26 +23,27 @@ final class SilenceListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = shared.connect().get(NotifyCommand.SILENCES);
-    shared.print(answer, () -> table(answer.path("silences")));
+    shared.print(
+        shared.connect().get(NotifyCommand.SILENCES, SilenceList.class),
+        list -> table(list.silences()));
   }
 
-  static TextTable table(Iterable<JsonNode> silences) {
+  static TextTable table(List<SilenceView> silences) {
     TextTable table = TextTable.headed("ID", "ALERT", "SERVER", "VOLUME", "UNTIL", "BY", "REASON");
-    for (JsonNode silence : silences) {
+    for (SilenceView silence : silences) {
       table.row(
-          silence.path("id").asText(),
-          criterion(silence.path("alert")),
-          criterion(silence.path("server")),
-          criterion(silence.path("volume")),
-          PeriodOptions.shown(Instant.parse(silence.path("until").asText())),
-          silence.path("by").asText(),
-          silence.path("reason").asText());
+          silence.id(),
+          criterion(silence.alert()),
+          criterion(silence.server()),
+          criterion(silence.volume()),
+          PeriodOptions.shown(silence.until()),
+          silence.by(),
+          silence.reason());
     }
     return table;
   }
 
-  private static String criterion(JsonNode value) {
-    return value.asText().isEmpty() ? "any" : value.asText();
+  private static String criterion(String value) {
+    return value.isEmpty() ? "any" : value;
   }
 }

@@ -1,7 +1,10 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.sessions.PolicyList;
+import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
+import io.sandrift.volume.cli.Cells;
 import io.sandrift.volume.cli.TextTable;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -22,27 +25,27 @@ final class PolicyListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = shared.connect().get(PolicyCommand.POLICIES);
-    shared.print(answer, () -> table(answer));
+    Answer<PolicyList> answer = shared.connect().get(PolicyCommand.POLICIES, PolicyList.class);
+    shared.print(answer, PolicyListCommand::table);
     if (shared.isTable()) {
       PrintWriter out = shared.out();
       out.println();
       TextTable kinds = TextTable.headed("AVAILABLE", "WHAT IT DOES");
-      for (JsonNode kind : answer.path("kinds")) {
-        kinds.row(kind.path("policy").asText(), kind.path("sentence").asText());
+      for (PolicyList.Kind kind : answer.value().kinds()) {
+        kinds.row(kind.policy(), kind.sentence());
       }
       kinds.print(out);
     }
   }
 
-  private static TextTable table(JsonNode answer) {
+  private static TextTable table(PolicyList answer) {
     TextTable table = TextTable.headed("SERVICE CLASS", "POLICY", "LINK", "INTAKE");
-    for (JsonNode policy : answer.path("policies")) {
+    for (PolicyView policy : answer.policies()) {
       table.row(
-          policy.path("serviceClass").asText(),
-          policy.path("policy").asText(),
-          policy.path("link").asText(),
-          policy.path("intake").path("server").asText("-"));
+          policy.serviceClass(),
+          policy.policy(),
+          policy.link(),
+          Cells.orDash(policy.intake() == null ? null : policy.intake().server()));
     }
     return table;
   }

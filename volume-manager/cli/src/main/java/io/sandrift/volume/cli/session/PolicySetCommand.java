@@ -1,14 +1,15 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.UnusedClassWarning;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,30 +60,30 @@ final class PolicySetCommand implements Runnable {
     }
     ObjectNode values = body.putObject("parameters");
     parameters.forEach(values::put);
-    JsonNode answer =
-        shared.connect().put(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service), body);
-    shared.print(answer, () -> table(answer));
+    shared.print(
+        shared
+            .connect()
+            .put(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service), body, PolicyView.class),
+        PolicySetCommand::table);
     UnusedClassWarning.print(service, shared.connect(), shared.err());
   }
 
-  static TextTable table(JsonNode policy) {
+  static TextTable table(PolicyView policy) {
     TextTable table =
         TextTable.ofPairs()
-            .row("Service class", policy.path("serviceClass").asText())
-            .row("Policy", policy.path("policy").asText())
-            .row("Link", policy.path("link").asText());
-    for (var parameter : policy.path("parameters").properties()) {
-      table.row(parameter.getKey(), parameter.getValue().asText());
-    }
-    policy.path("notes").forEach(note -> table.row("Note", note.asText()));
-    JsonNode intake = policy.path("intake");
-    if (intake.isObject()) {
+            .row("Service class", policy.serviceClass())
+            .row("Policy", policy.policy())
+            .row("Link", policy.link());
+    policy.parameters().forEach(table::row);
+    policy.notes().forEach(note -> table.row("Note", note));
+    PolicyView.Intake intake = policy.intake();
+    if (intake != null) {
       table.row(
           "Intake",
-          intake.path("server").asText("nobody")
+          Objects.requireNonNullElse(intake.server(), "nobody")
               + ", epoch "
-              + intake.path("epoch").asText()
-              + (intake.path("confirmed").asBoolean() ? ", confirmed" : ", not confirmed yet"));
+              + intake.epoch()
+              + (intake.confirmed() ? ", confirmed" : ", not confirmed yet"));
     }
     return table;
   }

@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.UnusedClassWarning;
 import picocli.CommandLine.Command;
@@ -25,9 +26,11 @@ final class PolicyShowCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer =
-        shared.connect().get(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service));
-    shared.print(answer, () -> PolicySetCommand.table(answer));
-    UnusedClassWarning.print(answer.path("serviceClass").asText(), shared.connect(), shared.err());
+    Answer<PolicyView> answer =
+        shared
+            .connect()
+            .get(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service), PolicyView.class);
+    shared.print(answer, PolicySetCommand::table);
+    UnusedClassWarning.print(answer.value().serviceClass(), shared.connect(), shared.err());
   }
 }

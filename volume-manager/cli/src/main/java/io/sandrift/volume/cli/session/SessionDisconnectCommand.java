@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.sessions.EndedSessionView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.TextTable;
@@ -31,15 +31,16 @@ final class SessionDisconnectCommand implements Runnable {
   @Override
   public void run() {
     String path = SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/disconnect";
-    JsonNode ended = shared.connect().post(path, JsonNodeFactory.instance.objectNode());
-    shared.print(ended, () -> table(ended));
+    shared.print(
+        shared.connect().post(path, JsonNodeFactory.instance.objectNode(), EndedSessionView.class),
+        SessionDisconnectCommand::table);
   }
 
-  private static TextTable table(JsonNode ended) {
+  private static TextTable table(EndedSessionView ended) {
     return TextTable.ofPairs()
-        .row("Disconnected", ended.path("client").asText())
-        .row("Address", ended.path("address").asText())
-        .row("Volume", ended.path("volume").asText())
-        .row("Server", ended.path("server").asText());
+        .row("Disconnected", ended.client())
+        .row("Address", ended.address())
+        .row("Volume", ended.volume())
+        .row("Server", ended.server());
   }
 }

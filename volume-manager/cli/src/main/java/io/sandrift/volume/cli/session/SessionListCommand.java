@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.sessions.SessionList;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ListOptions;
 import io.sandrift.volume.cli.MissingServersWarning;
 import java.util.Map;
@@ -43,15 +44,18 @@ final class SessionListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer =
+    Answer<SessionList> answer =
         options.fetch(
             shared.connect(),
             SessionCommand.SESSIONS,
             "sessions",
             sort,
-            Map.of("server", server, "volume", volume));
-    shared.print(answer, () -> SessionViews.list(answer.path("sessions")));
-    options.printPosition(answer, "sessions", shared);
-    MissingServersWarning.print(answer, shared.err());
+            Map.of("server", server, "volume", volume),
+            SessionList.class);
+    shared.print(answer, list -> SessionViews.list(list.sessions()));
+    SessionList page = answer.value();
+    options.printPosition(
+        page.sessions().size(), page.total(), page.next() != null, "sessions", shared);
+    MissingServersWarning.print(page.missing(), shared.err());
   }
 }

@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,12 +42,13 @@ final class SessionMoveCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer =
+    Answer<SessionView> answer =
         shared
             .connect()
             .post(
                 SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/move",
-                JsonNodeFactory.instance.objectNode().put("to", to).put("reason", reason));
-    shared.print(answer, () -> SessionViews.one(answer));
+                JsonNodeFactory.instance.objectNode().put("to", to).put("reason", reason),
+                SessionView.class);
+    shared.print(answer, SessionViews::one);
   }
 }

@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,8 +25,10 @@ final class SessionShowCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer =
-        shared.connect().get(SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session));
-    shared.print(answer, () -> SessionViews.one(answer));
+    Answer<SessionView> answer =
+        shared
+            .connect()
+            .get(SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session), SessionView.class);
+    shared.print(answer, SessionViews::one);
   }
 }

@@ -2,11 +2,13 @@ package io.sandrift.volume.cli.session;
 
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.sessions.AssignmentView;
+import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.cli.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Formats the admin API's sessions as tables. */
@@ -18,76 +20,77 @@ final class SessionViews {
 
   private SessionViews() {}
 
-  static TextTable list(JsonNode sessions) {
+  static TextTable list(List<SessionView> sessions) {
     TextTable table =
         TextTable.headed("SESSION", "VOLUME", "SERVER", "POLICY", "COMMANDS", "SINCE", "CLIENT")
             .onlyIfWide("POLICY", "SINCE");
-    for (JsonNode session : sessions) {
+    for (SessionView session : sessions) {
       table.row(
-          session.path("id").asText(),
-          session.path("volume").asText(),
+          session.id(),
+          session.volume(),
           server(session),
-          session.path("why").path("policy").asText("-"),
-          session.path("commands").asText(),
-          session.path("since").asText(),
-          session.path("client").asText());
+          session.why() == null ? "-" : session.why().policy(),
+          Long.toString(session.commands()),
+          session.since().toString(),
+          session.client());
     }
     return table;
   }
 
-  static TextTable one(JsonNode session) {
+  static TextTable one(SessionView session) {
     TextTable table =
         TextTable.ofPairs()
-            .row("Session", session.path("id").asText())
-            .row("Client", session.path("client").asText())
-            .row("Volume", session.path("volume").asText())
-            .row("Service class", session.path("serviceClass").asText())
+            .row("Session", session.id())
+            .row("Client", session.client())
+            .row("Volume", session.volume())
+            .row("Service class", session.serviceClass())
             .row("Server", server(session))
-            .row("Since", session.path("since").asText())
-            .row("Connection from", session.path("address").asText())
-            .row("Commands", session.path("commands").asText())
-            .row("Read", size(session, "bytesRead"))
-            .row("Written", size(session, "bytesWritten"));
-    if (session.has("loginRefusal")) {
-      table.row("Can't be moved", session.path("loginRefusal").asText());
+            .row("Since", session.since().toString())
+            .row("Connection from", session.address())
+            .row("Commands", Long.toString(session.commands()))
+            .row("Read", size(session.bytesRead()))
+            .row("Written", size(session.bytesWritten()));
+    if (session.loginRefusal() != null) {
+      table.row("Can't be moved", session.loginRefusal());
     }
-    if (session.has("data")) {
-      table.row("Data here", data(session.path("data")));
+    if (session.data() != null) {
+      table.row("Data here", data(session.data()));
     }
-    JsonNode zones = session.path("zones");
-    if (zones.isObject()) {
+    SessionView.Zones zones = session.zones();
+    if (zones != null) {
       table
-          .row("Host's zone", zone(zones.path("host")))
-          .row("Server's zone", zone(zones.path("server")))
-          .row("Crossing zones", percent(zones.path("crossingShare")) + " of the bytes read");
+          .row("Host's zone", zone(zones.host()))
+          .row("Server's zone", zone(zones.server()))
+          .row("Crossing zones", percent(zones.crossingShare()) + " of the bytes read");
     }
-    JsonNode why = session.path("why");
+    AssignmentView why = session.why();
     table.row(
         "Why here",
-        why.isObject()
-            ? why.path("policy").asText() + ": " + why.path("reason").asText()
-            : "it was taken in without a decision");
-    trace(table, why);
-    numbers(table, why);
-    for (JsonNode decision : session.path("decisions")) {
-      String from = decision.path("from").asText();
+        why != null ? why.policy() + ": " + why.reason() : "it was taken in without a decision");
+    if (why != null) {
+      trace(table, why);
+      numbers(table, why);
+    }
+    for (AssignmentView decision :
+        Objects.requireNonNullElse(session.decisions(), List.<AssignmentView>of())) {
+      String from = decision.from();
       table.row(
-          decision.path("at").asText(),
-          decision.path("kind").asText()
+          decision.at().toString(),
+          decision.kind()
               + (from.isEmpty() ? "" : " from " + from)
               + " to "
-              + decision.path("to").asText()
+              + decision.to()
               + " by "
-              + decision.path("by").asText()
+              + decision.by()
               + ", "
-              + decision.path("policy").asText()
+              + decision.policy()
               + ": "
-              + decision.path("reason").asText());
-      if (decision.has("expected")) {
-        table.row("", expected(decision.path("expected")));
+              + decision.reason());
+      if (decision.expected() != null) {
+        table.row("", expected(decision.expected()));
       }
-      if (decision.has("gain")) {
-        table.row("", gain(decision.path("gain")));
+      if (decision.gain() != null) {
+        table.row("", gain(decision.gain()));
       }
       trace(table, decision);
       numbers(table, decision);
@@ -95,64 +98,62 @@ final class SessionViews {
     return table;
   }
 
-  private static String zone(JsonNode name) {
-    return name.asText().isEmpty() ? "none" : name.asText();
+  private static String zone(String name) {
+    return name.isEmpty() ? "none" : name;
   }
 
-  private static String data(JsonNode data) {
-    JsonNode lacking = data.path("lackingShare");
+  private static String data(SessionView.Data data) {
+    double lacking = data.lackingShare();
     return "the server "
-        + (lacking.asDouble() > 0 ? "lacks " + percent(lacking) + " of" : "has all of")
+        + (lacking > 0 ? "lacks " + percent(lacking) + " of" : "has all of")
         + " the volume, and is the primary of "
-        + percent(data.path("primaryShare"));
+        + percent(data.primaryShare());
   }
 
-  private static String expected(JsonNode expected) {
-    JsonNode toCopy = expected.path("shareToCopy");
+  private static String expected(AssignmentView.Expected expected) {
+    double toCopy = expected.shareToCopy();
     return "expected: demand on the busiest link falls from %s to %s of its speed, %s"
         .formatted(
-            percent(expected.path("linkBefore")),
-            percent(expected.path("linkAfter")),
-            toCopy.asDouble() > 0
-                ? "after copying " + percent(toCopy) + " of the volume"
-                : "without copying");
+            percent(expected.linkBefore()),
+            percent(expected.linkAfter()),
+            toCopy > 0 ? "after copying " + percent(toCopy) + " of the volume" : "without copying");
   }
 
-  private static String percent(JsonNode share) {
-    return Math.round(100 * share.asDouble()) + " %";
+  private static String percent(double share) {
+    return Math.round(100 * share) + " %";
   }
 
-  private static String gain(JsonNode gain) {
-    return (gain.path("hurt").asBoolean() ? "hurt: " : "gain: ")
+  private static String gain(AssignmentView.Gain gain) {
+    return (gain.hurt() ? "hurt: " : "gain: ")
         + "from "
-        + service(gain.path("before"))
+        + service(gain.before())
         + " to "
-        + service(gain.path("after"));
+        + service(gain.after());
   }
 
-  private static String service(JsonNode got) {
-    long failed = Math.round(100 * got.path("failedShare").asDouble());
+  private static String service(AssignmentView.Service got) {
+    long failed = Math.round(100 * got.failedShare());
     return String.format(
         Locale.ROOT,
         "%.1f MB/s (%d IOPS, %.2f ms%s)",
-        got.path("bytesPerSecond").asDouble() / 1e6,
-        got.path("operationsPerSecond").asLong(),
-        got.path("latencyMillis").asDouble(),
+        got.bytesPerSecond() / 1e6,
+        got.operationsPerSecond(),
+        got.latencyMillis(),
         failed == 0 ? "" : ", " + failed + " % errors");
   }
 
-  private static void trace(TextTable table, JsonNode decision) {
-    String trace = decision.path("trace").asText();
+  private static void trace(TextTable table, AssignmentView decision) {
+    String trace = decision.trace();
     if (!trace.isEmpty()) {
       table.row("", "trace " + trace + " in the servers' logs");
     }
   }
 
-  private static void numbers(TextTable table, JsonNode decision) {
+  private static void numbers(TextTable table, AssignmentView decision) {
     List<String> numbers = new ArrayList<>();
-    for (var number : decision.path("numbers").properties()) {
+    for (var number : decision.numbers().entrySet()) {
       if (!SHOWN_IN_WORDS.matcher(number.getKey()).matches()) {
-        numbers.add("%s=%.3f".formatted(number.getKey(), number.getValue().asDouble()));
+        numbers.add("%s=%.3f".formatted(number.getKey(), number.getValue()));
       }
     }
     if (!numbers.isEmpty()) {
@@ -160,9 +161,7 @@ final class SessionViews {
     }
   }
 
-  private static String server(JsonNode session) {
-    String to = session.path("movingTo").asText("");
-    boolean isMoving = !to.isEmpty() && !to.equals("null");
-    return session.path("server").asText() + (isMoving ? " -> " + to : "");
+  private static String server(SessionView session) {
+    return session.server() + (session.movingTo() == null ? "" : " -> " + session.movingTo());
   }
 }

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.api.snapshots.SnapshotView;
@@ -121,17 +121,19 @@ final class VolumeCreateCommand implements Runnable {
   /** The volume exists by now, so the command must not fail if its access list can't be read. */
   private Optional<String> access(AdminClient server) {
     try {
-      return Optional.of(whoMayLogIn(server.get(ApiPaths.VOLUMES + "/" + name + "/access")));
+      return Optional.of(
+          whoMayLogIn(
+              server.get(ApiPaths.VOLUMES + "/" + name + "/access", AccessView.class).value()));
     } catch (CommandFailure unreadable) {
       return Optional.empty();
     }
   }
 
-  private static String whoMayLogIn(JsonNode access) {
-    if (access.path("open").asBoolean()) {
+  private static String whoMayLogIn(AccessView access) {
+    if (access.open()) {
       return "open to all hosts";
     }
-    return access.path("rules").isEmpty() && access.path("attachedHosts").isEmpty()
+    return access.rules().isEmpty() && access.attachedHosts().isEmpty()
         ? "closed: no host may log in yet"
         : "only allowed or attached hosts may log in";
   }

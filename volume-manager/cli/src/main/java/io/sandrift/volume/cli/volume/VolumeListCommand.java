@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.api.volumes.RedundancyView;
 import io.sandrift.volume.api.volumes.VolumeList;
 import io.sandrift.volume.api.volumes.VolumeView;
@@ -80,7 +79,7 @@ final class VolumeListCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer =
+    Answer<VolumeList> answer =
         options.fetch(
             shared.connect(),
             ApiPaths.VOLUMES,
@@ -94,8 +93,9 @@ final class VolumeListCommand implements Runnable {
                 "server",
                 server,
                 "label",
-                String.join(",", selectors)));
-    VolumeList list = Answer.of(answer, VolumeList.class).value();
+                String.join(",", selectors)),
+            VolumeList.class);
+    VolumeList list = answer.value();
     TextTable table = VolumeViews.list(list.volumes());
     if (shared.isTable() && table.size() == 0 && list.total() == 0) {
       boolean isFiltered =
@@ -106,7 +106,7 @@ final class VolumeListCommand implements Runnable {
               : "No volumes yet; 'sandrift volume create NAME --size 10GiB' makes one.");
       return;
     }
-    shared.print(answer, () -> table);
+    shared.print(answer.json(), () -> table);
     if (shared.isTable()) {
       warn(list.volumes());
       options.printPosition(

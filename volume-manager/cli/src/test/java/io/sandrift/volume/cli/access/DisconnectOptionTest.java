@@ -2,27 +2,22 @@ package io.sandrift.volume.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.Test;
 
 class DisconnectOptionTest {
 
   @Test
-  void remainingSessionsComeWithAdviceToDisconnect() throws Exception {
-    assertThat(remaining("{\"sessions\":[{},{}]}"))
+  void remainingSessionsComeWithAdviceToDisconnect() {
+    assertThat(DisconnectOption.remaining(2, false))
         .startsWith("2 sessions remain")
         .contains("with --disconnect");
   }
 
   @Test
-  void failedDisconnectDoesNotSuggestDisconnectAgain() throws Exception {
-    assertThat(remaining("{\"sessions\":[{}],\"disconnected\":[]}"))
+  void failedDisconnectDoesNotSuggestDisconnectAgain() {
+    assertThat(DisconnectOption.remaining(1, true))
         .startsWith("1 session remains")
-        .contains("older version")
+        .contains("doesn't answer")
         .doesNotContain("--disconnect");
-  }
-
-  private static String remaining(String access) throws Exception {
-    return DisconnectOption.remaining(new ObjectMapper().readTree(access));
   }
 }

@@ -2,10 +2,13 @@ package io.sandrift.volume.cli.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.sessions.SessionView;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -13,10 +16,9 @@ import org.junit.jupiter.api.Test;
 class SessionViewsTest {
 
   @Test
-  void theListKeepsTheOrderThatWasAskedOfTheServer() {
-    ArrayNode sessions = Json.MAPPER.createArrayNode();
-    sessions.addObject().put("id", "busiest").put("server", "server-2");
-    sessions.addObject().put("id", "idlest").put("server", "server-1");
+  void theListKeepsTheOrderThatWasAskedOfTheServer() throws Exception {
+    List<SessionView> sessions =
+        List.of(session("{\"id\": \"busiest\"}"), session("{\"id\": \"idlest\"}"));
     StringWriter out = new StringWriter();
 
     SessionViews.list(sessions).print(new PrintWriter(out, true));
@@ -30,6 +32,7 @@ class SessionViewsTest {
         show(
             """
             {"decisions": [{
+              "at": "2027-01-04T09:00:00Z",
               "numbers": {"link.before": 1.8, "link.after": 1.2, "share.toCopy": 0.5},
               "expected": {"linkBefore": 1.8, "linkAfter": 1.2, "shareToCopy": 0.5},
               "gain": {"before": {"bytesPerSecond": 1e6}, "after": {"bytesPerSecond": 2e6}}}]}
@@ -50,7 +53,12 @@ class SessionViewsTest {
 
   private static String show(String session) throws Exception {
     StringWriter out = new StringWriter();
-    SessionViews.one(Json.MAPPER.readTree(session)).print(new PrintWriter(out, true));
+    SessionViews.one(session(session)).print(new PrintWriter(out, true));
     return out.toString().replaceAll("\\s+", " ");
+  }
+
+  private static SessionView session(String json) throws Exception {
+    ObjectNode fields = (ObjectNode) Json.MAPPER.readTree(json);
+    return AnswerJson.read(fields.put("since", "2027-01-04T09:00:00Z"), SessionView.class);
   }
 }

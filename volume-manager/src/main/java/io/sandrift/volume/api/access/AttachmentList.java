@@ -1,0 +1,13 @@
+package io.sandrift.volume.api.access;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.MissingServer;
+import java.util.List;
+
+/** The attachments of a volume, the oldest first. */
+@AnswerOf({"GET /v1/volumes/{name}/attachments"})
+public record AttachmentList(
+    String volume,
+    List<AttachmentView> attachments,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MissingServer> missing) {}
