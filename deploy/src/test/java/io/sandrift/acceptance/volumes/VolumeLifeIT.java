@@ -210,7 +210,7 @@ class VolumeLifeIT {
     String request = "volume create copy --from db --independent";
     RestartableNode first = server;
     CompletableFuture<?> waiting = CompletableFuture.runAsync(() -> first.run(5, request));
-    server.eventually("operation list", "a server is full");
+    server.eventually("operation list", "have no space left");
     assertThatThrownBy(() -> open(urlOf("db").replace(":db/", ":copy/")))
         .isInstanceOf(IOException.class);
     server.run(4, "snapshot create copy:early");
@@ -238,7 +238,7 @@ class VolumeLifeIT {
     CompletableFuture<?> waiting =
         CompletableFuture.runAsync(
             () -> first.run(5, "volume create copy --from db:monday --independent"));
-    server.eventually("operation list", "a server is full");
+    server.eventually("operation list", "have no space left");
 
     assertThat(server.run(4, "snapshot delete db:monday --yes")).contains("held by clone 'copy'");
     assertThat(server.run(4, "volume delete db --yes --force --now")).contains("clone 'copy'");

@@ -1,6 +1,8 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.load.json.Json;
+import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.volume.backup.format.BackupDamageException;
@@ -277,8 +279,9 @@ final class CreateBackupTask implements BackupJobTask {
     BackupName candidate = previous == null ? relative(index, volume) : previous.name();
     BackupRegistration registration =
         BackupRegistration.register(repository, ledger, job.id(), name, candidate, host.clock());
-    try (VolumePieces pieces =
-        new VolumePieces(host.disks().open(volume, snapshot, "backup/" + job.id()), volume)) {
+    InternalDisks.Disk disk = host.disks().open(volume, snapshot, "backup/" + job.id());
+    try (VolumeIo io = new VolumeIo(disk, volume, BackupException::conflict)) {
+      VolumePieces pieces = new VolumePieces(io, volume, false);
       ObjectId top = send(control, target, registration, part, volume, snapshot, pieces, threads);
       long stored = Objects.requireNonNull(current(control, part).checkpoint()).losses();
       LossCount losses = host.losses(volume);

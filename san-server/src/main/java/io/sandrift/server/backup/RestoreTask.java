@@ -1,5 +1,6 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.server.hosting.FencedCopy;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.BackupName;
@@ -122,23 +123,61 @@ final class RestoreTask implements BackupJobTask {
         found.sizeBytes() < root.sizeBytes()
             ? host.catalog().grow(found.name(), root.sizeBytes()).orElse(found)
             : found;
+    try {
+      host.standbys()
+          .copyInto(volume, new Lead(control, part), BackupException::conflict)
+          .run(download(control, repository, root, part, volume, threads));
+    } catch (Download.BaseLostException e) {
+      control.save(part.at(new BackupJob.Checkpoint(0, 0, false, null, 0, PieceRanges.NONE)));
+      throw new RetryJobException(
+          "the whole volume is compared, because its last backup is gone", e);
+    }
+  }
+
+  /** A job's claim is its lead, together with the mark that closes the volume. */
+  private final class Lead implements FencedCopy.Claim<BackupJob.Part> {
+    private final BackupJobControl control;
+    private final BackupJob.Part start;
+
+    Lead(BackupJobControl control, BackupJob.Part start) {
+      this.control = control;
+      this.start = start;
+    }
+
+    @Override
+    public void confirm() {
+      control.save(start);
+      requireClosed(control.job(), start);
+    }
+
+    @Override
+    public void save(BackupJob.Part position) {
+      requireClosed(control.job(), position);
+      control.save(position);
+    }
+  }
+
+  private FencedCopy.Source<BackupJob.Part> download(
+      BackupJobControl control,
+      Repository repository,
+      BackupRoot root,
+      BackupJob.Part part,
+      Volume volume,
+      Executor threads) {
     Standby.Applied applied =
         tables.standbys().read(part.volume()).map(Standby::applied).orElse(null);
-    try (VolumePieces pieces = login(volume)) {
-      // The login comes first: a former leader that logs in later is stopped here, before it
-      // writes.
-      control.save(part);
+    return (io, checkpoint) -> {
       DamageMarks damage = host.snapshots().lineages().damage();
       // Read before the check, so that no mark reaches the branch of a rollback that ends this job.
       Lineage lineage = host.snapshots().lineages().read(volume.lineage());
       requireClosed(control.job(), part);
       // For a standby's snapshots meanwhile, and for a restore that is abandoned.
       damage.set(lineage, volume.id(), true);
-      pieces.flush();
+      io.flush();
       BackupJob.Checkpoint start =
           start(
               part.checkpoint(), applied, host.losses(volume), () -> isUnchanged(volume, applied));
-      control.save(part.at(start));
+      checkpoint.accept(part.at(start));
       Function<Download.Position, BackupJob.Part> at =
           position ->
               part.at(
@@ -153,14 +192,11 @@ final class RestoreTask implements BackupJobTask {
           new Download(
               repository,
               root,
-              pieces,
+              new VolumePieces(io, volume, true),
               control.job().order().skipsDamage(),
               control,
               threads,
-              position -> {
-                requireClosed(control.job(), part);
-                control.save(at.apply(position));
-              });
+              position -> checkpoint.accept(at.apply(position)));
       if (start.next() == 0) {
         control.reached(0);
       }
@@ -182,12 +218,8 @@ final class RestoreTask implements BackupJobTask {
         throw new RetryJobException("the whole volume is compared, because it may have lost data");
       }
       damage.set(written, volume.id(), root.followsLoss() || skipped.hasAny());
-      control.save(at.apply(new Download.Position(0, skipped)).finished());
-    } catch (Download.BaseLostException e) {
-      control.save(part.at(new BackupJob.Checkpoint(0, 0, false, null, 0, PieceRanges.NONE)));
-      throw new RetryJobException(
-          "the whole volume is compared, because its last backup is gone", e);
-    }
+      return at.apply(new Download.Position(0, skipped)).finished();
+    };
   }
 
   /** Where the transfer begins. After a loss of data it compares the whole volume. */
@@ -204,10 +236,6 @@ final class RestoreTask implements BackupJobTask {
             && (applied == null || losses.isUnchangedSince(applied.losses()))
             && isUnchanged.getAsBoolean();
     return new BackupJob.Checkpoint(0, losses.count(), isIncremental, null, 0, PieceRanges.NONE);
-  }
-
-  private VolumePieces login(Volume volume) {
-    return new VolumePieces(host.standbys().openForWriting(volume), volume, true);
   }
 
   /** Whether the volume still equals the backup that it got last, or is empty if it got none. */

@@ -1,37 +1,27 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.transfer.PieceDevice;
 import io.sandrift.volume.backup.transfer.PieceRanges;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import java.util.function.LongFunction;
 
-/**
- * Reads and writes a volume or a snapshot in the backup format's pieces of 1 MiB, through an
- * internal login of this server. An I/O that may succeed after a new login throws {@link
- * CatalogException}.
- */
-final class VolumePieces implements PieceDevice, AutoCloseable {
+/** Presents a {@link VolumeIo} in the backup format's pieces of 1 MiB. */
+final class VolumePieces implements PieceDevice {
 
   private final VolumeIo io;
   private final Volume volume;
   private final boolean isOverwritten;
 
-  VolumePieces(InternalDisks.Disk disk, Volume volume) {
-    this(disk, volume, false);
-  }
-
   /**
    * @param isOverwritten whether a piece with a disk error reads as zeros, so that a restore
    *     replaces it
    */
-  VolumePieces(InternalDisks.Disk disk, Volume volume, boolean isOverwritten) {
+  VolumePieces(VolumeIo io, Volume volume, boolean isOverwritten) {
     this.isOverwritten = isOverwritten;
-    this.io = new VolumeIo(disk, volume, BackupException::conflict);
+    this.io = io;
     this.volume = volume;
   }
 
@@ -52,20 +42,22 @@ final class VolumePieces implements PieceDevice, AutoCloseable {
   public byte[] read(long piece) {
     byte[] content = new byte[Repository.PIECE_BYTES];
     long offset = piece * Repository.PIECE_BYTES;
-    if (!VolumeIo.await(io.read(offset, content, length(piece))) && !isOverwritten) {
-      throw io.diskError(offset);
+    if (isOverwritten) {
+      io.tryRead(offset, content, length(piece));
+    } else {
+      io.read(offset, content, length(piece));
     }
     return content;
   }
 
   @Override
   public void write(long piece, byte[] content) {
-    VolumeIo.await(io.write(piece * Repository.PIECE_BYTES, content, 0, length(piece)));
+    io.write(piece * Repository.PIECE_BYTES, content, length(piece));
   }
 
   @Override
   public void zero(long piece) {
-    VolumeIo.await(io.zero(piece * Repository.PIECE_BYTES, length(piece)));
+    io.zero(piece * Repository.PIECE_BYTES, length(piece));
   }
 
   @Override
@@ -80,10 +72,5 @@ final class VolumePieces implements PieceDevice, AutoCloseable {
           "the backup has data beyond the end of volume '" + volume.name() + "'");
     }
     return (int) Math.min(Repository.PIECE_BYTES, rest);
-  }
-
-  @Override
-  public void close() {
-    io.close();
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.hosting;
 
-import io.netty.channel.EventLoop;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -36,11 +35,10 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration PAUSE_WITHOUT_PROGRESS = Duration.ofSeconds(2);
 
-  private final Hosting hosting;
+  private final InternalDisks disks;
   private final CatalogCache catalogCache;
   private final Snapshots snapshots;
   private final VolumeTransitions transitions;
-  private final EventLoop loop;
   private final BooleanSupplier isFirst;
   private final Set<VolumeId> pending = ConcurrentHashMap.newKeySet();
   private final Worker thread;
@@ -48,19 +46,17 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
   private final OnDemandTask rounds;
 
   public CloneCopier(
-      Hosting hosting,
+      InternalDisks disks,
       CatalogCache catalogCache,
       Snapshots snapshots,
       VolumeTransitions transitions,
-      EventLoop loop,
       BooleanSupplier isFirst) {
     this.thread = new Worker("copies");
     this.rounds = thread.whileNeeded(() -> pause, this::runOnce);
-    this.hosting = hosting;
+    this.disks = disks;
     this.catalogCache = catalogCache;
     this.snapshots = snapshots;
     this.transitions = transitions;
-    this.loop = loop;
     this.isFirst = isFirst;
   }
 
@@ -70,15 +66,19 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
 
   /** The snapshot that a copy reads; empty once that is deleted. Doesn't block. */
   public static Optional<SnapshotName> sourceOf(PendingCopy copy, CatalogCache catalogCache) {
-    return catalogCache
-        .lineage(copy.lineage())
-        .point(copy.point())
-        .filter(point -> point.state() == SnapshotPoint.State.READY)
+    return pointOf(copy, catalogCache)
         .flatMap(
             point ->
                 catalogCache
                     .volume(point.volume())
                     .map(volume -> new SnapshotName(volume.name(), point.name())));
+  }
+
+  private static Optional<SnapshotPoint> pointOf(PendingCopy copy, CatalogCache catalogCache) {
+    return catalogCache
+        .lineage(copy.lineage())
+        .point(copy.point())
+        .filter(point -> point.state() == SnapshotPoint.State.READY);
   }
 
   @Override
@@ -117,12 +117,16 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
     try {
       PendingCopy copy = known;
       if (!copy.hasCopiedAll()) {
-        if (sourceOf(copy, catalogCache).isEmpty()) {
+        SnapshotPoint point = pointOf(copy, catalogCache).orElse(null);
+        Volume origin = point == null ? null : catalogCache.volume(point.volume()).orElse(null);
+        if (point == null || origin == null) {
           return false;
         }
         copy =
-            new CloneCopyAttempt(hosting, transitions, loop, clone)
+            new CloneCopyAttempt(disks, transitions, clone)
                 .run(
+                    origin,
+                    point,
                     offset -> snapshots.changes(known.lineage(), known.point(), offset),
                     thread::isClosed);
       }

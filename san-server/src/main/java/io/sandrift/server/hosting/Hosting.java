@@ -148,10 +148,6 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return follower.call(disk.volume().lineage(), () -> lifecycle.use(disk));
   }
 
-  CompletableFuture<OpenLineage> openLineage(VolumeId id) {
-    return follower.call(id, () -> lineages.wake(id));
-  }
-
   private CompletableFuture<?> openDisk(PublishedLun disk) {
     return openings.forLogin(disk, disk.volume().lineage(), () -> lifecycle.use(disk).lineage());
   }

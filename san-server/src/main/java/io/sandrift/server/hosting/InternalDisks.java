@@ -1,6 +1,8 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
+import io.sandrift.server.block.NoSpaceRetry;
+import io.sandrift.server.block.Stage;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.block.WriteLossReporter;
@@ -48,6 +50,19 @@ public final class InternalDisks {
    * @throws CatalogException if the volume can't be opened now
    */
   public Disk open(Volume volume, @Nullable SnapshotPoint snapshot, String name) {
+    return open(volume, snapshot, name, false);
+  }
+
+  /**
+   * Logs in to a volume like {@link #open}. A write that finds a disk full first asks for space, as
+   * a host's write does, which may purge volumes from the trash.
+   */
+  Disk openReclaimingSpace(Volume volume, String name) {
+    return open(volume, null, name, true);
+  }
+
+  private Disk open(
+      Volume volume, @Nullable SnapshotPoint snapshot, String name, boolean reclaimsSpace) {
     OpenLineage lineage = lineage(volume);
     lineage.catchUp();
     long view =
@@ -68,8 +83,9 @@ public final class InternalDisks {
         new WriteLossReporter(
             way.route(), layout, lineage::map, lineage.replicas().notices(), nexus);
     notice.start();
+    Stage first = reclaimsSpace ? new NoSpaceRetry(notice, way.route(), online.space()) : notice;
     return new Disk(
-        new StripedDevice(layout, volume.sizeBytes(), notice).checkingFlushes(), way.release());
+        new StripedDevice(layout, volume.sizeBytes(), first).checkingFlushes(), way.release());
   }
 
   private OpenLineage lineage(Volume volume) {

@@ -6,6 +6,11 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -15,9 +20,23 @@ import java.util.function.Function;
  * Reads and writes byte arrays through one login of {@link InternalDisks}, and turns failures into
  * exceptions that tell a user what to do. Requests need no timeout, since the route completes each.
  * A request that may succeed after a new login fails with {@link UnavailableException}. Safe for
- * all threads.
+ * all threads; blocks.
  */
 public final class VolumeIo implements AutoCloseable {
+
+  private static final int BLOCK_BYTES = 4096;
+  private static final byte[] ZERO_BLOCK = new byte[BLOCK_BYTES];
+
+  /** One request to zero a range must not occupy an event loop for long. */
+  private static final long MAX_ZERO_BYTES = 64 << 20;
+
+  /** A range of the volume, in bytes. */
+  public interface Span {
+    long offset();
+
+    int length();
+  }
+
   private final InternalDisks.Disk disk;
   private final Volume volume;
   private final Function<String, RuntimeException> refusal;
@@ -37,10 +56,78 @@ public final class VolumeIo implements AutoCloseable {
   }
 
   /**
-   * Fills the start of an array. Completes with false, and leaves the array as it is, if a block is
+   * Fills the start of an array. Returns false, and leaves the array as it is, if a block is
    * damaged.
    */
-  public CompletableFuture<Boolean> read(long offset, byte[] content, int length) {
+  public boolean tryRead(long offset, byte[] content, int length) {
+    return await(startRead(offset, content, length));
+  }
+
+  /** The same, but a damaged block is a failure. */
+  public void read(long offset, byte[] content, int length) {
+    if (!tryRead(offset, content, length)) {
+      throw diskError(offset);
+    }
+  }
+
+  /** Reads ranges in parallel. A range that has a damaged block has no content. */
+  public List<Optional<byte[]>> readAll(List<? extends Span> spans) {
+    List<CompletableFuture<Optional<byte[]>>> reads = new ArrayList<>();
+    for (Span span : spans) {
+      byte[] content = new byte[span.length()];
+      reads.add(
+          startRead(span.offset(), content, content.length)
+              .thenApply(isRead -> isRead ? Optional.of(content) : Optional.empty()));
+    }
+    awaitAll(reads);
+    return reads.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** Writes the start of an array. */
+  public void write(long offset, byte[] content, int length) {
+    await(startWrite(offset, content, 0, length));
+  }
+
+  /** Writes ranges in parallel. Blocks of zeros are freed instead, so the volume stays thin. */
+  public void writeSparse(Map<? extends Span, byte[]> contents) {
+    List<CompletableFuture<?>> writes = new ArrayList<>();
+    contents.forEach(
+        (span, content) -> {
+          for (int from = 0; from < content.length; ) {
+            boolean isZero = isZeroBlock(content, from);
+            int to = from;
+            while (to < content.length && isZeroBlock(content, to) == isZero) {
+              to = Math.min(content.length, to + BLOCK_BYTES);
+            }
+            long offset = span.offset() + from;
+            writes.add(
+                isZero
+                    ? startZero(offset, to - from)
+                    : startWrite(offset, content, from, to - from));
+            from = to;
+          }
+        });
+    awaitAll(writes);
+  }
+
+  private static boolean isZeroBlock(byte[] content, int from) {
+    int length = Math.min(BLOCK_BYTES, content.length - from);
+    return Arrays.equals(content, from, from + length, ZERO_BLOCK, 0, length);
+  }
+
+  /** Makes a range read as zeros, and frees its space. */
+  public void zero(long offset, long length) {
+    for (long at = offset; at < offset + length; at += MAX_ZERO_BYTES) {
+      await(startZero(at, Math.min(MAX_ZERO_BYTES, offset + length - at)));
+    }
+  }
+
+  /** Makes all completed writes durable, and throws if one was lost. */
+  public void flush() {
+    require(start(disk.device()::flush).join(), 0);
+  }
+
+  private CompletableFuture<Boolean> startRead(long offset, byte[] content, int length) {
     ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length);
     return start(done -> disk.device().read(offset, buffer, 0, length, done))
         .thenApply(
@@ -55,7 +142,7 @@ public final class VolumeIo implements AutoCloseable {
         .whenComplete((isRead, failure) -> buffer.release());
   }
 
-  public CompletableFuture<Void> write(long offset, byte[] content, int from, int length) {
+  private CompletableFuture<Void> startWrite(long offset, byte[] content, int from, int length) {
     ByteBuf buffer =
         ByteBufAllocator.DEFAULT.directBuffer(length, length).writeBytes(content, from, length);
     return start(done -> disk.device().write(offset, buffer, 0, length, done))
@@ -63,18 +150,17 @@ public final class VolumeIo implements AutoCloseable {
         .thenAccept(status -> require(status, offset));
   }
 
-  public CompletableFuture<Void> zero(long offset, long length) {
+  private CompletableFuture<Void> startZero(long offset, long length) {
     return start(done -> disk.device().zero(offset, length, done))
         .thenAccept(status -> require(status, offset));
   }
 
-  /** Blocks. */
-  public void flush() {
-    require(start(disk.device()::flush).join(), 0);
+  private static void awaitAll(List<? extends CompletableFuture<?>> requests) {
+    await(CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new)));
   }
 
   /** Waits for a request, and throws its failure without a wrapper. */
-  public static <T> T await(CompletableFuture<T> request) {
+  private static <T> T await(CompletableFuture<T> request) {
     try {
       return request.join();
     } catch (CompletionException e) {
@@ -82,7 +168,7 @@ public final class VolumeIo implements AutoCloseable {
     }
   }
 
-  public RuntimeException diskError(long offset) {
+  private RuntimeException diskError(long offset) {
     return refusal.apply(
         "volume '%s' has a disk error near byte %d; see 'sandrift cluster status'"
             .formatted(volume.name(), offset));

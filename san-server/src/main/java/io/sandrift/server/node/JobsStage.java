@@ -120,11 +120,10 @@ record JobsStage(
     parts
         .add(
             new CloneCopier(
-                volumes.hosting(),
+                volumes.internalDisks(cluster),
                 volumes.catalogCache(),
                 volumes.upkeep().snapshots(),
                 new VolumeTransitions(storage.zookeeper(), clock),
-                cluster.portals().server().eventLoops().next(),
                 () -> cluster.membership().isFirst(storage.self())))
         .start();
 

@@ -2,7 +2,9 @@ package io.sandrift.server.hosting.standby;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.Disconnects;
+import io.sandrift.server.hosting.FencedCopy;
 import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.volume.catalog.CompanionZnodes;
@@ -17,6 +19,7 @@ import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.text.Words;
 import java.time.InstantSource;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +66,15 @@ public final class StandbyVolumes {
     }
   }
 
-  /** Logs in for writing. The caller must then confirm that it is still the volume's writer. */
-  public InternalDisks.Disk openForWriting(Volume volume) {
-    return disks.open(volume, null, WRITER);
+  /**
+   * Prepares an attempt to write to the volume.
+   *
+   * @param refusal see {@link VolumeIo}
+   */
+  public <P> FencedCopy<P> copyInto(
+      Volume volume, FencedCopy.Claim<P> claim, Function<String, RuntimeException> refusal) {
+    return new FencedCopy<>(
+        () -> new VolumeIo(disks.open(volume, null, WRITER), volume, refusal), claim);
   }
 
   /**

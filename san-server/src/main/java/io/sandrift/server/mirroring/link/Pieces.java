@@ -2,6 +2,7 @@ package io.sandrift.server.mirroring.link;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.volume.text.Hashes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -34,7 +35,7 @@ public final class Pieces {
    */
   @JsonFormat(shape = JsonFormat.Shape.ARRAY)
   @JsonPropertyOrder({"offset", "length", "hash"})
-  public record Piece(long offset, int length, String hash) {
+  public record Piece(long offset, int length, String hash) implements VolumeIo.Span {
 
     public Piece {
       Objects.requireNonNull(hash, "hash");

@@ -37,6 +37,11 @@ public final class MirrorException extends RuntimeException {
     return new MirrorException(Reason.REFUSED, format.formatted(arguments));
   }
 
+  /** For a read or a write that a new login would not fix, such as one on a full disk. */
+  public static MirrorException refusedIo(String reason) {
+    return refused("%s", reason);
+  }
+
   public static MirrorException invalid(String format, Object... arguments) {
     return new MirrorException(Reason.INVALID, format.formatted(arguments));
   }

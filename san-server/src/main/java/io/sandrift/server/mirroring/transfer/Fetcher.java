@@ -1,6 +1,7 @@
 package io.sandrift.server.mirroring.transfer;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.mirroring.link.LinkCall;
 import io.sandrift.server.mirroring.link.LinkClient;
@@ -106,12 +107,12 @@ public final class Fetcher implements AutoCloseable {
 
   /** The other site's content of a batch's pieces, except those that are the same on this disk. */
   Map<Pieces.Piece, byte[]> fetch(
-      Mirror mirror, Messages.Source source, Batches.Batch batch, RangeDisk own) {
+      Mirror mirror, Messages.Source source, Batches.Batch batch, VolumeIo own) {
     if (threads.isClosed()) {
       throw stopping();
     }
     List<Pieces.Piece> pieces = new ArrayList<>(batch.fetched());
-    List<Optional<byte[]>> contents = own.read(batch.compared());
+    List<Optional<byte[]>> contents = own.readAll(batch.compared());
     for (int i = 0; i < contents.size(); i++) {
       Pieces.Piece piece = batch.compared().get(i);
       pieces.add(

@@ -2,6 +2,7 @@ package io.sandrift.server.mirroring.transfer;
 
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.mirroring.link.Messages;
 import io.sandrift.server.mirroring.link.Offer;
@@ -201,7 +202,7 @@ public final class PointSource implements AutoCloseable {
                   .anyMatch(piece -> piece.offset() > disk.sizeBytes() - piece.length())) {
                 throw MirrorException.invalid("the request reaches beyond the volume's end");
               }
-              return disk.read(pieces);
+              return disk.readAll(pieces);
             });
     idleChecks.wake();
     int unreadable = contents.indexOf(Optional.empty());
@@ -211,12 +212,13 @@ public final class PointSource implements AutoCloseable {
     return Pieces.encode(pieces, contents.stream().map(Optional::orElseThrow).toList());
   }
 
-  private RangeDisk open(Pair pair, Messages.Source source) {
+  private VolumeIo open(Pair pair, Messages.Source source) {
     Volume volume = site.require(records.ofPair(pair.name(), source.mirror()), source.key());
     SnapshotPoint snapshot = snapshot(volume, source.point());
     // Few names, since a crash leaves a record of each; the hash keeps those of points apart.
     String login = "mirror/" + site.self() + "/" + Math.floorMod(source.point().hashCode(), 64);
-    return new RangeDisk(site.disks().open(volume, snapshot, login), volume);
+    return new VolumeIo(
+        site.disks().open(volume, snapshot, login), volume, MirrorException::refusedIo);
   }
 
   /** A host may overwrite the damaged block, but no write changes a snapshot. */

@@ -1,5 +1,6 @@
 package io.sandrift.server.mirroring.transfer;
 
+import io.sandrift.server.hosting.VolumeIo;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,7 @@ final class SnapshotReaders implements AutoCloseable {
 
   /** One open snapshot. Guarded by itself. */
   private static final class Reader {
-    @Nullable RangeDisk disk;
+    @Nullable VolumeIo disk;
     int users;
     long usedAtNanos;
     boolean isRetired;
@@ -31,11 +32,11 @@ final class SnapshotReaders implements AutoCloseable {
    *
    * @param opener may block
    */
-  <T> T with(Object key, Supplier<RangeDisk> opener, Function<RangeDisk, T> use) {
+  <T> T with(Object key, Supplier<VolumeIo> opener, Function<VolumeIo, T> use) {
     Reader reader = acquire(key);
     boolean hasFailed = true;
     try {
-      RangeDisk disk;
+      VolumeIo disk;
       synchronized (reader) {
         if (reader.disk == null) {
           reader.disk = opener.get();

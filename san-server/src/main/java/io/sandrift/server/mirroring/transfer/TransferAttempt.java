@@ -1,6 +1,8 @@
 package io.sandrift.server.mirroring.transfer;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.FencedCopy;
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.mirroring.link.LinkCall;
 import io.sandrift.server.mirroring.link.Messages;
@@ -23,14 +25,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * One server's attempt to finish a {@link Transfer}: steps 2 to 5 of a round. Used once; blocks.
  *
- * <p>A server that hangs and then resumes must never write to a volume that another has completed
- * or opened. So an attempt first saves its number in the record, and fences the attempts before it.
- * After each login, it writes only if the record still has its number. A promotion changes the
- * record, and then fences.
+ * <p>It claims the record with a random number, fences the attempts before it, and then writes each
+ * volume as a {@link FencedCopy}.
  */
 final class TransferAttempt {
 
@@ -125,52 +126,72 @@ final class TransferAttempt {
     Messages.Source source = new Messages.Source(mirror.id(), transfer.point(), part.key());
     Batches.Pages theirs =
         fetcher.pages(mirror, source, part.isCompared() ? "" : transfer.base(), part.sizeBytes());
-    boolean isComplete;
-    try (RangeDisk disk = new RangeDisk(site.standbys().openForWriting(volume), volume);
-        RequestWindow window = fetcher.window(mirror)) {
-      // The login has written to ZooKeeper, so this reads nothing older than the login.
-      isWriter.checks();
-      Batches batches =
-          new Batches(
-              fetcher.batchBytes(mirror),
-              part.sizeBytes(),
-              batch -> {
-                fetcher.awaitRate(mirror);
-                window.submit(
-                    () -> apply(source, batch, disk), done -> advance(index, done, volume, disk));
-                return !shouldYield.getAsBoolean();
-              });
-      isComplete =
-          part.isCompared()
-              ? batches.ofComparison(
-                  theirs,
-                  offset -> site.snapshots().changesUntilNow(null, volume, offset),
-                  disk.sizeBytes(),
-                  position.offset())
-              : batches.ofChanges(theirs, position.offset());
-      window.drain();
-      disk.flush();
-    }
-    if (isComplete) {
-      position = position.advanced(index + 1, 0, 0, 0, sizes);
-    }
-    if (!isComplete || isCheckpointDue() || position.volume() == sizes.size()) {
-      save();
-    }
-    return isComplete;
+    position =
+        site.standbys()
+            .copyInto(volume, new VolumeClaim(index), MirrorException::refusedIo)
+            .run(
+                (disk, checkpoint) -> {
+                  try (RequestWindow window = fetcher.window(mirror)) {
+                    Batches batches =
+                        new Batches(
+                            fetcher.batchBytes(mirror),
+                            part.sizeBytes(),
+                            batch -> {
+                              fetcher.awaitRate(mirror);
+                              window.submit(
+                                  () -> apply(source, batch, disk),
+                                  done -> advance(index, done, volume, checkpoint));
+                              return !shouldYield.getAsBoolean();
+                            });
+                    boolean isComplete =
+                        part.isCompared()
+                            ? batches.ofComparison(
+                                theirs,
+                                offset -> site.snapshots().changesUntilNow(null, volume, offset),
+                                disk.sizeBytes(),
+                                position.offset())
+                            : batches.ofChanges(theirs, position.offset());
+                    window.drain();
+                    return isComplete ? position.advanced(index + 1, 0, 0, 0, sizes) : position;
+                  }
+                });
+    return position.volume() > index;
   }
 
-  private Batches.Batch apply(Messages.Source source, Batches.Batch batch, RangeDisk disk) {
-    disk.write(fetcher.fetch(mirror, source, batch, disk));
+  /** This attempt's claim, while it copies one volume. */
+  private final class VolumeClaim implements FencedCopy.Claim<Position> {
+    private final int index;
+
+    VolumeClaim(int index) {
+      this.index = index;
+    }
+
+    @Override
+    public void confirm() {
+      isWriter.checks();
+    }
+
+    /** Many small volumes are quickly copied again, so the end of each needs no write. */
+    @Override
+    public void save(Position reached) {
+      boolean isBetweenVolumes = reached.volume() > index && reached.volume() < sizes.size();
+      if (!isBetweenVolumes || isCheckpointDue()) {
+        store(reached);
+      }
+    }
+  }
+
+  private Batches.Batch apply(Messages.Source source, Batches.Batch batch, VolumeIo disk) {
+    disk.writeSparse(fetcher.fetch(mirror, source, batch, disk));
     batch.zeroed().forEach(range -> disk.zero(range.offset(), range.length()));
     return batch;
   }
 
-  private void advance(int index, Batches.Batch done, Volume volume, RangeDisk disk) {
+  private void advance(
+      int index, Batches.Batch done, Volume volume, Consumer<Position> checkpoint) {
     position = position.advanced(index, done.end(), done.shownEnd(), done.bytes(), sizes);
     if (isCheckpointDue()) {
-      disk.flush();
-      save();
+      checkpoint.accept(position);
       requireSpace(volume);
     }
   }
@@ -179,7 +200,7 @@ final class TransferAttempt {
     return System.nanoTime() - savedAtNanos > CHECKPOINT_INTERVAL.toNanos();
   }
 
-  private void save() {
+  private void store(Position reached) {
     records.change(
         mirror,
         now -> {
@@ -188,7 +209,7 @@ final class TransferAttempt {
           }
           return now.change(
               draft -> {
-                draft.transfer = transfer.at(position);
+                draft.transfer = transfer.at(reached);
                 draft.health = now.health().succeeded();
               });
         });

@@ -1,5 +1,6 @@
 package io.sandrift.server.mirroring.transfer;
 
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.mirroring.link.LinkCall;
 import io.sandrift.server.mirroring.link.Messages;
@@ -111,8 +112,11 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
     long deadline = System.nanoTime() + RUN_TIME.toNanos();
     int index = findings.position.volume();
     boolean isComplete;
-    try (RangeDisk disk =
-            new RangeDisk(site.disks().open(volume, snapshot, "mirror-verification"), volume);
+    try (VolumeIo disk =
+            new VolumeIo(
+                site.disks().open(volume, snapshot, "mirror-verification"),
+                volume,
+                MirrorException::refusedIo);
         RequestWindow window = fetcher.window(mirror)) {
       Predicate<Batches.Batch> consumer =
           batch -> {
@@ -156,7 +160,7 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
 
   /** A range that one site hasn't allocated must be zeros at the other. */
   private long differingBytes(
-      Mirror mirror, Messages.Source source, Batches.Batch batch, RangeDisk disk) {
+      Mirror mirror, Messages.Source source, Batches.Batch batch, VolumeIo disk) {
     long differing =
         fetcher.fetch(mirror, source, batch, disk).entrySet().stream()
             .filter(theirs -> !theirs.getKey().hash().isEmpty() || !isZero(theirs.getValue()))
@@ -167,7 +171,7 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
       for (long at = range.offset(); at < end; at += Pieces.MAX_BYTES) {
         Pieces.Piece piece = new Pieces.Piece(at, (int) Math.min(Pieces.MAX_BYTES, end - at), "");
         differing +=
-            disk.read(List.of(piece)).get(0).filter(Verifier::isZero).isPresent()
+            disk.readAll(List.of(piece)).get(0).filter(Verifier::isZero).isPresent()
                 ? 0
                 : piece.length();
       }
