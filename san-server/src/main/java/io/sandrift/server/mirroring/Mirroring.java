@@ -25,7 +25,7 @@ public final class Mirroring implements AutoCloseable {
   private final MirrorCommands commands;
   private final PointCommands points;
   private final Drills drills;
-  private final VolumeGuards guards;
+  private final MirroredVolumeRules guards;
   private final MirrorViews views;
   private final LinkServer link;
   private final MirrorScheduler scheduler;
@@ -54,7 +54,7 @@ public final class Mirroring implements AutoCloseable {
     this.points = new PointCommands(site, records);
     this.commands = new MirrorCommands(site, records, pairs, roles, points, round);
     this.drills = new Drills(site, records, points);
-    this.guards = new VolumeGuards(records);
+    this.guards = new MirroredVolumeRules(records);
     this.views = new MirrorViews(site, records, pairs);
     this.link = new LinkServer(site, records, pairs, source, roles);
     this.scheduler =
@@ -99,7 +99,7 @@ public final class Mirroring implements AutoCloseable {
     return points;
   }
 
-  public VolumeGuards guards() {
+  public MirroredVolumeRules guards() {
     return guards;
   }
 

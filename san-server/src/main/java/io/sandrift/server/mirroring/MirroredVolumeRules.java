@@ -9,14 +9,18 @@ import io.sandrift.volume.mirroring.MirrorRole;
 import java.util.function.BiPredicate;
 
 /**
- * Refuses requests about a volume that its mirror would silently undo or lose. The import mark
- * refuses those that would change its data. Safe for all threads; doesn't block.
+ * Decides which admin requests are refused for a volume that belongs to a mirror. A standby gets
+ * its labels, limits, multipath setting and protection from the source site, which would overwrite
+ * a local change. A site that has lost a split brain gives no volume to a further host.
+ *
+ * <p>Requests that would change a standby's data are refused by its import mark instead. Safe for
+ * all threads; doesn't block.
  */
-public final class VolumeGuards {
+public final class MirroredVolumeRules {
 
   private final MirrorRecords records;
 
-  VolumeGuards(MirrorRecords records) {
+  MirroredVolumeRules(MirrorRecords records) {
     this.records = records;
   }
 
