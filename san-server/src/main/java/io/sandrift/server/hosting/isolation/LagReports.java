@@ -55,8 +55,11 @@ final class LagReports {
     return message;
   }
 
-  /** Notes another server's report. */
+  /** Notes another server's report. An empty ping only tests the link, and has none. */
   synchronized void read(ServerId server, byte[] message) {
+    if (message.length == 0) {
+      return;
+    }
     stretch.report(server, message[STRETCH]);
     if (message[KEEPS_PAUSING] != 0) {
       pauses.anotherIsUnstable(nanoTime.getAsLong());
