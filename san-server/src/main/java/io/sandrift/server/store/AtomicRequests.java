@@ -27,7 +27,7 @@ final class AtomicRequests {
     return change(
         request,
         current -> {
-          int difference = current.mismatch(LineageStore.data(request));
+          int difference = current.mismatch(UnitIo.data(request));
           if (difference >= 0) {
             request.setMismatchOffset(difference);
             return IoStatus.MISCOMPARE;
@@ -41,7 +41,7 @@ final class AtomicRequests {
     return change(
         request,
         current -> {
-          ByteBuffer operand = LineageStore.data(request);
+          ByteBuffer operand = UnitIo.data(request);
           for (int i = 0; i < request.length(); i++) {
             current.put(i, (byte) (current.get(i) | operand.get(i)));
           }

@@ -2,10 +2,11 @@ package io.sandrift.server.store;
 
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksummedFile;
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -43,10 +45,17 @@ public final class ChecksumSyncer {
   /** The longest time for which a requested sync is put off. */
   private static final Duration MAX_REST = Duration.ofSeconds(10);
 
-  private final ExtentStore store;
+  /** An unverified block may be good, so it must not be sealed: it would then count as damaged. */
+  interface Verification {
+    boolean hasNoUnverifiedBlocks(VolumeId lineage) throws StoreException;
+  }
+
+  private final SlotPools pools;
+  private final Syncer syncer;
+  private final DiskSpace disk;
   private final Worker thread = new Worker("store-sums");
   private final OnDemandTask polls = thread.whileNeeded(() -> this.pause, this::poll);
-  private final Set<LineageStore> toSeal = ConcurrentHashMap.newKeySet();
+  private final Set<SnapshotSeal> toSeal = ConcurrentHashMap.newKeySet();
   private volatile Duration pause = PAUSE;
   private volatile boolean isStarted;
   private volatile boolean isWritten;
@@ -58,8 +67,10 @@ public final class ChecksumSyncer {
   private final List<Consumer<Boolean>> requests = new ArrayList<>();
   private long restsUntilNanos = System.nanoTime();
 
-  ChecksumSyncer(ExtentStore store) {
-    this.store = store;
+  ChecksumSyncer(SlotPools pools, Syncer syncer, DiskSpace disk) {
+    this.pools = pools;
+    this.syncer = syncer;
+    this.disk = disk;
   }
 
   public void start() {
@@ -95,7 +106,7 @@ public final class ChecksumSyncer {
     List<Consumer<Boolean>> served = List.copyOf(requests);
     requests.clear();
     long began = System.nanoTime();
-    boolean isDone = store.hadFreeSpace() ? sync() : isSynced();
+    boolean isDone = disk.hadFreeSpace() ? sync() : isSynced();
     long ended = System.nanoTime();
     restsUntilNanos = ended + restAfter(Duration.ofNanos(ended - began)).toNanos();
     served.forEach(then -> then.accept(isDone));
@@ -107,42 +118,38 @@ public final class ChecksumSyncer {
   }
 
   private boolean isSynced() {
-    return store.slotPools().stream()
+    return pools.all().stream()
         .flatMap(pool -> pool.openFiles().values().stream())
         .noneMatch(file -> file.upkeep().hasUnsyncedChecksums());
   }
 
-  void seal(LineageStore lineage, long number) {
-    if (isStarted && toSeal.add(lineage)) {
+  /**
+   * Raises a lineage's seal in the background.
+   *
+   * @param flush makes the lineage's data durable, or returns false
+   */
+  void seal(
+      VolumeId lineage,
+      SnapshotSeal seal,
+      long number,
+      Verification verification,
+      BooleanSupplier flush) {
+    if (isStarted && toSeal.add(seal)) {
       thread.execute(
           () -> {
             Duration rest = RETRY;
             try {
-              if (hasNoUnverifiedBlocks(lineage)) {
-                lineage.records().seal().raise(number, () -> prepareSeal(lineage));
+              if (verification.hasNoUnverifiedBlocks(lineage)) {
+                seal.raise(number, () -> disk.hadFreeSpace() && flush.getAsBoolean() && sync());
                 rest = Duration.ZERO;
               }
             } catch (StoreException | RocksDBException e) {
-              LOG.debug("the snapshots of volume {} are sealed later", lineage.id(), e);
+              LOG.debug("the snapshots of volume {} are sealed later", lineage, e);
             } finally {
-              thread.after(rest, () -> toSeal.remove(lineage));
+              thread.after(rest, () -> toSeal.remove(seal));
             }
           });
     }
-  }
-
-  /** An unverified block may be good, so it must not be sealed: it would then count as damaged. */
-  private boolean hasNoUnverifiedBlocks(LineageStore lineage) throws StoreException {
-    StoreDamage damage = store.damage();
-    return damage.unverifiedBlocks() == 0
-        || (!damage.hasUnchecked() && damage.unverifiedUnits(lineage.id()).isEmpty());
-  }
-
-  private boolean prepareSeal(LineageStore lineage) {
-    return store.hadFreeSpace()
-        && store.isCacheTrusted()
-        && lineage.flushAndWait() == IoStatus.OK
-        && sync();
   }
 
   private boolean poll() {
@@ -151,7 +158,7 @@ public final class ChecksumSyncer {
       return true;
     }
     long began = System.nanoTime();
-    if (store.hadFreeSpace()) {
+    if (disk.hadFreeSpace()) {
       sync();
     }
     syncedNanos = System.nanoTime();
@@ -167,17 +174,17 @@ public final class ChecksumSyncer {
 
   private boolean sync() {
     try {
-      for (SlotPool pool : store.slotPools()) {
+      for (SlotPool pool : pools.all()) {
         for (ChecksummedFile file : pool.openFiles().values()) {
-          if (!store.syncer().isFailed()) {
+          if (!syncer.isFailed()) {
             file.upkeep().syncChangedChecksums();
           }
         }
       }
     } catch (IOException e) {
-      store.syncer().failed(e);
+      syncer.failed(e);
     }
-    return !store.syncer().isFailed();
+    return !syncer.isFailed();
   }
 
   void close() {

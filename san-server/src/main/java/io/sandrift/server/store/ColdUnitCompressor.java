@@ -6,6 +6,7 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.volume.catalog.VolumeId;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +55,12 @@ final class ColdUnitCompressor {
   private record Cause(
       StoreCompression.Policy policy, long period, Savings left, long damageChanges) {}
 
-  private final ExtentStore store;
+  /** What tells the compressor when to pause, to stop, or to rewrite damaged units. */
+  record Disk(
+      Path directory, DiskMeter meter, DiskHealth health, SyncStatus status, StoreDamage damage) {}
+
+  private final Lineages<UnitRewriter> lineages;
+  private final Disk disk;
   private final StoreCompression compression;
   private final Duration coldAfter;
   private final Function<VolumeId, StoreCompression.Policy> policies;
@@ -68,19 +74,24 @@ final class ColdUnitCompressor {
   private long seenDamage;
 
   ColdUnitCompressor(
-      ExtentStore store, Duration coldAfter, Function<VolumeId, StoreCompression.Policy> policies) {
-    this.store = store;
-    this.compression = store.compression();
+      StoreCompression compression,
+      Lineages<UnitRewriter> lineages,
+      Disk disk,
+      Duration coldAfter,
+      Function<VolumeId, StoreCompression.Policy> policies) {
+    this.lineages = lineages;
+    this.disk = disk;
+    this.compression = compression;
     this.coldAfter = coldAfter;
     this.policies = policies;
-    this.throttle = new BackgroundThrottle(store.meter());
+    this.throttle = new BackgroundThrottle(disk.meter);
   }
 
   void start() {
-    if (store.followsFailedSync()) {
+    if (disk.status.followsFailedSync()) {
       LOG.warn(
           "After a failed sync, {} isn't compressed or decompressed in the background; check the disk, then reboot",
-          store.directory());
+          disk.directory);
     }
     thread.every(min(MAX_POLL_INTERVAL, coldAfter.dividedBy(4)), this::poll);
   }
@@ -101,8 +112,8 @@ final class ColdUnitCompressor {
     }
     compression.compressArrivals();
     rewriteDamaged();
-    passes.keySet().retainAll(store.volumes());
-    for (LineageStore lineage : store.allVolumes()) {
+    passes.keySet().removeIf(id -> lineages.find(id).isEmpty());
+    for (UnitRewriter lineage : lineages.all()) {
       Cause cause = causeOf(lineage);
       if (!cause.equals(passes.get(lineage.id())) && isWorking() && pass(lineage, cause)) {
         passes.put(lineage.id(), cause);
@@ -115,28 +126,28 @@ final class ColdUnitCompressor {
   }
 
   private boolean isWorking() {
-    return !thread.isClosed() && !store.health().hasFailed() && !store.followsFailedSync();
+    return !thread.isClosed() && !disk.health.hasFailed() && !disk.status.followsFailedSync();
   }
 
-  private Cause causeOf(LineageStore lineage) {
+  private Cause causeOf(UnitRewriter lineage) {
     StoreCompression.Policy policy = policies.apply(lineage.id());
     Savings left =
         policy == StoreCompression.Policy.DECOMPRESS
             ? compression.savings(lineage.id())
             : Savings.NONE;
-    return new Cause(policy, period, left, left.isAny() ? store.damage().changes() : 0);
+    return new Cause(policy, period, left, left.isAny() ? disk.damage.changes() : 0);
   }
 
   /** Returns false if it is to be repeated at the next poll. */
-  private boolean pass(LineageStore lineage, Cause cause) {
-    VolumeSlots slots = lineage.records().slots();
-    UnitRewriter rewriter = lineage.rewriter();
-    if (cause.policy == StoreCompression.Policy.COMPRESS && period > 0 && rewriter.canCompress()) {
+  private boolean pass(UnitRewriter lineage, Cause cause) {
+    VolumeSlots slots = lineage.io().records().slots();
+
+    if (cause.policy == StoreCompression.Policy.COMPRESS && period > 0 && lineage.canCompress()) {
       LongPredicate isDue =
           slot -> slots.ages().isWorthTrying(slot) && !slots.compressed().contains(slot);
-      inBatches(lineage, cause, isDue, rewriter::compress);
+      inBatches(lineage, cause, isDue, lineage::compress);
     } else if (cause.left.isAny()) {
-      inBatches(lineage, cause, slots.compressed()::contains, units -> decompress(rewriter, units));
+      inBatches(lineage, cause, slots.compressed()::contains, units -> decompress(lineage, units));
       return !compression.isSpaceScarce();
     }
     return true;
@@ -153,8 +164,8 @@ final class ColdUnitCompressor {
    * @param work returns false to end the pass
    */
   private void inBatches(
-      LineageStore lineage, Cause cause, LongPredicate isDue, Predicate<List<Long>> work) {
-    UnitRecords records = lineage.records();
+      UnitRewriter lineage, Cause cause, LongPredicate isDue, Predicate<List<Long>> work) {
+    UnitRecords records = lineage.io().records();
     for (long from = 0; isWorking() && policies.apply(lineage.id()) == cause.policy; ) {
       long first = from;
       List<Long> batch = records.scan(() -> find(records, first, isDue));
@@ -198,18 +209,18 @@ final class ColdUnitCompressor {
    * repair from another copy would ever reach those blocks.
    */
   private void rewriteDamaged() {
-    StoreDamage damage = store.damage();
+    StoreDamage damage = disk.damage;
     long changes = damage.changes() + period;
     if (changes == seenDamage || damage.blocks() == 0) {
       return;
     }
     seenDamage = changes;
     try {
-      for (LineageStore lineage : store.allVolumes()) {
+      for (UnitRewriter lineage : lineages.all()) {
         if (compression.savings(lineage.id()).isAny()) {
           damage.units(lineage.id()).stream()
               .takeWhile(unit -> isWorking())
-              .forEach(lineage.rewriter()::renew);
+              .forEach(lineage::renew);
         }
       }
     } catch (StoreException e) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.CompressedSlotException.NewBlocks;
+import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.compression.CompressedSlot;
 import io.sandrift.server.store.compression.FrameTable;
 import io.sandrift.server.store.index.ExtentIndex;
@@ -41,12 +42,12 @@ final class CompressedSlots {
   private final UnitMap frames;
   private final Map<Long, Claim> claims = new ConcurrentHashMap<>();
 
-  CompressedSlots(ExtentStore store, VolumeSummary volume) {
-    this.index = store.index();
+  CompressedSlots(ExtentIndex index, StoreCache cache, SlotPool pool, VolumeSummary volume) {
+    this.index = index;
     this.volume = volume;
-    this.pool = store.slotPool(volume.unitBytes());
+    this.pool = pool;
     this.compressed = index.summary().compressed(volume.unitBytes());
-    this.frames = new UnitMap(store.cache(), compressed::get, this::readFrames);
+    this.frames = new UnitMap(cache, compressed::get, this::readFrames);
   }
 
   private void readFrames(long first, long end, UnitMap.Sink sink) throws RocksDBException {

@@ -32,11 +32,11 @@ public record CompressionEstimate(long savedBytes, long coldSavedBytes) {
   }
 
   /** Blocks. */
-  static CompressionEstimate of(LineageStore lineage) {
-    if (!lineage.rewriter().canCompress()) {
+  static CompressionEstimate of(UnitRewriter lineage) {
+    if (!lineage.canCompress()) {
       return NONE;
     }
-    UnitRecords records = lineage.records();
+    UnitRecords records = lineage.io().records();
     Random random = new Random(0);
     List<Long> sample = new ArrayList<>();
     int units = 0;
@@ -52,7 +52,7 @@ public record CompressionEstimate(long savedBytes, long coldSavedBytes) {
     long end = System.nanoTime() + TIMEOUT_NANOS;
     for (int i = 0; i < sample.size() && end - System.nanoTime() > 0; i++) {
       long unit = sample.get(i);
-      lineage.shared(unit, () -> found.add(ofUnit(records, unit)));
+      lineage.io().shared(unit, () -> found.add(ofUnit(records, unit)));
     }
     CompressionEstimate sum = found.stream().reduce(NONE, CompressionEstimate::plus);
     int count = Math.max(1, found.size());

@@ -3,7 +3,6 @@ package io.sandrift.server.store;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.DirectoryLock;
@@ -27,15 +26,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.BitSet;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -49,6 +47,9 @@ import org.slf4j.LoggerFactory;
  * <p>It guarantees that a completed write survives a crash of the process, that a flushed write
  * survives a power cut, that a reused slot never shows one volume the data of another, and that
  * bytes which the disk has corrupted are not served.
+ *
+ * <p>It makes the store's parts, gives each the others that it uses, and starts and ends them. No
+ * part refers back to it.
  *
  * <p>See docs/decisions/0001-extents-in-flat-files-map-in-rocksdb.md.
  */
@@ -66,32 +67,27 @@ public final class ExtentStore implements AutoCloseable {
   private final SuperblockFile superblock;
   private final ExtentIndex index;
   private final RunRecord run;
-  private final boolean hasLostPower;
+  private final Dispatch dispatch;
+  private final DiskGauges gauges;
+  private final DiskHangDetector.Progress waitingReads;
+  private final SlotPools pools;
+  private final SyncStatus status;
   private final Syncer syncer;
   private final SlotReclaimer reclaimer;
   private final Writeback writeback;
   private final Thread writebackThread;
-  private final IoThreads ioThreads;
-  private final IoDispatcher dispatcher;
-  private final InlineIo inline;
-  private final MissedReads misses;
-  private final DirectReads directReads;
-  private final DiskHangDetector.Progress unwatchedMisses = DiskHangDetector.Progress.unwatched();
-  private final RequestLatencies times = new RequestLatencies();
-  private final DiskFailureDetector failures = new DiskFailureDetector();
   private final StoreSpace space;
   private final SpaceCounter counter;
   private final LayerJournal layers;
   private final ChecksummedFileOpener fileOpener;
-  private final StoreDamage damage = new StoreDamage(this);
+  private final StoreDamage damage;
   private final ChecksumMarkClearer clearer;
-  private final ChecksumSyncer checksumSyncer = new ChecksumSyncer(this);
-  private final StoreCompression compression = new StoreCompression(this);
+  private final ChecksumSyncer checksumSyncer;
+  private final StoreCompression compression;
   private final Scrubber scrubber;
   private final StoreLog log;
   private final WriteProbe probe;
-  private final DiskWaits waits;
-  private volatile Map<WritePath, LongAdder> writes = new EnumMap<>(WritePath.class);
+  private final WriteCounts writeCounts = new WriteCounts();
 
   private final LongAdder unflushedBytes = new LongAdder();
 
@@ -104,19 +100,10 @@ public final class ExtentStore implements AutoCloseable {
   /** Guarded by this. */
   private final Map<VolumeId, LineageStore> volumes = new HashMap<>();
 
-  /** By slot size. Guarded by this. */
-  private final Map<Integer, SlotPool> slotPools = new HashMap<>();
-
   private boolean isClosed;
-  private volatile boolean hasLastSyncFailed;
   private volatile boolean hasFileSystemFailed;
   private final DiskHealth health =
-      new DiskHealth(
-          () -> !isHealthy() || failures.hasFailed() || hasFileSystemFailed,
-          RunningClock.SYSTEM,
-          ProcessorLag.SYSTEM::stretch);
-
-  private final DiskMeter meter = new DiskMeter();
+      new DiskHealth(this::hasFailed, RunningClock.SYSTEM, ProcessorLag.SYSTEM::stretch);
 
   /** For {@link StoreOpener}, which registers the index's volumes, and then starts it. */
   ExtentStore(
@@ -130,26 +117,31 @@ public final class ExtentStore implements AutoCloseable {
       boolean hasLostPower) {
     this.directory = directory;
     this.options = options;
-    this.dispatcher = new IoDispatcher(options.isIsolated());
-    this.inline = new InlineIo(options.isIsolated());
     this.layer = layer;
     this.lock = lock;
     this.superblock = superblock;
     this.index = index;
-    this.layers = new LayerJournal(directory, layer, index.writer(), superblock);
     this.run = run;
-    this.hasLostPower = hasLostPower;
+    this.layers = new LayerJournal(directory, layer, index.writer(), superblock);
+    this.dispatch = new Dispatch(options.isIsolated(), options.ioThreads());
+
+    DiskMeter meter = new DiskMeter();
     this.probe = new WriteProbe(layer, directory.resolve("probe"), health.watch());
-    this.waits = new DiskWaits(health.watch(), waitingReads(), meter, probe::wake);
+    this.waitingReads =
+        options.isIsolated() ? health.watch().misses : DiskHangDetector.Progress.unwatched();
+    DiskWaits waits = new DiskWaits(health.watch(), waitingReads, meter, probe::wake);
+    this.gauges = new DiskGauges(meter, waits, new RequestLatencies(), new DiskFailureDetector());
+
     this.syncer = new Syncer(index, waits.sync);
-    this.log = new StoreLog(this, layer, directory, options);
-    this.reclaimer = new SlotReclaimer(syncer, new BackgroundThrottle(meter), this::hasAmpleSpace);
+    this.status = new SyncStatus(syncer, run, hasLostPower);
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
     writebackThread.setDaemon(true);
-    this.space = new StoreSpace(layer, directory, options, superblock);
-    this.counter = new SpaceCounter(this, layer, directory.resolve("used"), this::allVolumes);
-    this.clearer = new ChecksumMarkClearer(this::slotPools, syncer, this::maintainVolumes);
+
+    this.space =
+        new StoreSpace(
+            layer, directory, options.capacityBytes(), options.reserveBytes(), superblock);
+    this.reclaimer = new SlotReclaimer(syncer, new BackgroundThrottle(meter), space::hasAmpleSpace);
     this.fileOpener =
         new ChecksummedFileOpener(
             layer,
@@ -158,18 +150,40 @@ public final class ExtentStore implements AutoCloseable {
             space.disk()::hadFreeSpace,
             syncer::isFailed,
             syncer::failed,
-            () -> {
-              clearer.wakeNow();
-              damage.mayHaveGrown();
-            });
+            this::noteDamage);
+    this.pools = new SlotPools(fileOpener, writeback, directory, this::addPool);
+    this.counter =
+        new SpaceCounter(
+            pools,
+            space,
+            hasLostPower,
+            layer,
+            directory.resolve("used"),
+            lineages(LineageStore::records));
+
+    this.clearer = new ChecksumMarkClearer(pools::all, syncer, this::maintainVolumes);
+    this.checksumSyncer = new ChecksumSyncer(pools, syncer, space.disk());
+    this.damage = new StoreDamage(pools, fileOpener, lineages(LineageStore::io));
     this.scrubber =
-        new Scrubber(this::slotPools, layer, directory.resolve("scrub"), InstantSource.system());
-    this.ioThreads = new IoThreads(options.ioThreads());
-    this.misses = new MissedReads(inline, ioThreads, ioThreads::executeAtOnce, System::nanoTime);
-    this.directReads = new DirectReads(inline);
-    for (WritePath writePath : WritePath.values()) {
-      writes.put(writePath, new LongAdder());
-    }
+        new Scrubber(pools::all, layer, directory.resolve("scrub"), InstantSource.system());
+
+    this.log =
+        new StoreLog(
+            new StoreLog.Ring(layer, directory.resolve("write-log"), options.logBytes()),
+            superblock,
+            syncer,
+            status,
+            space,
+            waits,
+            dispatch.inline(),
+            lineages(LineageStore::log));
+    this.compression =
+        new StoreCompression(
+            index,
+            superblock,
+            space,
+            lineages(LineageStore::rewriter),
+            new ColdUnitCompressor.Disk(directory, meter, health, status, damage));
   }
 
   /**
@@ -255,7 +269,7 @@ public final class ExtentStore implements AutoCloseable {
     synchronized (this) {
       volumes.remove(id, volume);
     }
-    log.noteDeleted(volume);
+    log.noteDeleted(volume.log());
   }
 
   /** The space that a volume takes here: its written blocks. It is 0 only without any extent. */
@@ -280,15 +294,7 @@ public final class ExtentStore implements AutoCloseable {
 
   /** As {@link #usage}, but with no more capacity than the disk has, whatever was set. */
   public StoreUsage usageOnDisk() throws IOException {
-    StoreUsage usage = usage();
-    if (options.capacityBytes() == 0) {
-      return usage;
-    }
-    long free = Math.max(0, layer.usableBytes(directory) - options.reserveBytes());
-    return new StoreUsage(
-        Math.min(usage.capacity(), usage.allocated() + usage.reclaiming() + free),
-        usage.allocated(),
-        usage.reclaiming());
+    return space.usageOnDisk();
   }
 
   public DiskHealth health() {
@@ -310,7 +316,7 @@ public final class ExtentStore implements AutoCloseable {
 
   /** Whether flushes can succeed; false from the first failed sync on. */
   public boolean isHealthy() {
-    return !syncer.isFailed() && !hasLastSyncFailed;
+    return status.isHealthy();
   }
 
   /**
@@ -385,7 +391,7 @@ public final class ExtentStore implements AutoCloseable {
       }
       isClosed = true;
     }
-    boolean isQuiet = inline.close(30);
+    boolean isQuiet = dispatch.inline().close(30);
     log.stop();
     probe.close();
     scrubber.close();
@@ -394,16 +400,16 @@ public final class ExtentStore implements AutoCloseable {
     reclaimer.close();
     writeback.stop();
     Threads.join(writebackThread);
-    ioThreads.shutdown();
+    dispatch.ioThreads().shutdown();
     try {
       isQuiet &= compression.close();
-      if (!ioThreads.awaitEnd(30) || !isQuiet) {
+      if (!dispatch.ioThreads().awaitEnd(30) || !isQuiet) {
         LOG.warn("some I/O was still in flight after 30 s; the disk may be failing");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    layers.close();
+    dispatch.endCopies();
     flushVolumes();
     syncer.close();
     counter.close();
@@ -418,162 +424,80 @@ public final class ExtentStore implements AutoCloseable {
     }
   }
 
-  // ---- What volumes use.
-
-  /**
-   * Whether what the last run had not synced may be lost: it did not end in order and was in
-   * another boot, or a sync failed. Every start says so until one has got through {@link #start},
-   * so a recovery must be durable before that is called.
-   */
-  boolean hasLostPower() {
-    return hasLostPower;
-  }
-
-  DiskFailureDetector failures() {
-    return failures;
-  }
+  // ---- Measurements.
 
   public RequestLatencies times() {
-    return times;
+    return gauges.times();
   }
 
   /** Whether reads miss the page cache, and one more would only wait behind the others. */
   public boolean isBusyReading() {
-    return dispatcher.expectsMisses() && waitingReads().inFlight() >= misses.usefulDepth();
-  }
-
-  /** See {@link LineageStore#isCacheTrusted}. */
-  boolean isCacheTrusted() {
-    return isHealthy() && !followsFailedSync();
-  }
-
-  Path directory() {
-    return directory;
-  }
-
-  /** True from the first start after a failed sync until the next reboot or remount after that. */
-  boolean followsFailedSync() {
-    return run.followsFailedSync();
-  }
-
-  DirectReads directReads() {
-    return directReads;
-  }
-
-  private DiskHangDetector.Progress waitingReads() {
-    return options.isIsolated() ? health.watch().misses : unwatchedMisses;
+    return dispatch.dispatcher().expectsMisses()
+        && waitingReads.inFlight() >= dispatch.misses().usefulDepth();
   }
 
   public DiskWaits waits() {
-    return waits;
+    return gauges.waits();
   }
 
   /** The counter of the writes that have taken this path since the start. */
   public LongAdder writes(WritePath writePath) {
-    return Objects.requireNonNull(writes.get(writePath));
+    return writeCounts.of(writePath);
   }
 
   /** Shares the counters of another store, so that a server has one set. */
   public void countWritesWith(ExtentStore other) {
-    writes = other.writes;
+    writeCounts.shareWith(other.writeCounts);
   }
 
   public DiskMeter meter() {
-    return meter;
+    return gauges.meter();
   }
 
   public DiskBenchmark benchmark() {
     return new DiskBenchmark(layer, directory);
   }
 
-  MissedReads misses() {
-    return misses;
+  // ---- What the parts tell and ask each other.
+
+  /** The lineages, of which a part gets only what it uses. */
+  private <T> Lineages<T> lineages(Function<LineageStore, T> used) {
+    return new Lineages<>() {
+      @Override
+      public Optional<T> find(VolumeId id) {
+        return ExtentStore.this.find(id).map(used);
+      }
+
+      @Override
+      public List<T> all() {
+        return allVolumes().stream().map(used).toList();
+      }
+    };
   }
 
-  InlineIo inline() {
-    return inline;
+  private boolean hasFailed() {
+    return !status.isHealthy() || gauges.failures().hasFailed() || hasFileSystemFailed;
   }
 
-  IoDispatcher dispatcher() {
-    return dispatcher;
+  private void addPool(SlotPool pool) {
+    reclaimer.add(pool);
+    space.add(pool);
   }
 
-  ExtentIndex index() {
-    return index;
+  private void noteDamage() {
+    clearer.wakeNow();
+    damage.mayHaveGrown();
   }
 
-  StoreCache cache() {
-    return options.cache();
-  }
-
-  LayerJournal layers() {
-    return layers;
-  }
-
-  SuperblockFile superblock() {
-    return superblock;
-  }
-
-  StoreSpace space() {
-    return space;
-  }
-
-  Writeback writeback() {
-    return writeback;
-  }
-
-  Syncer syncer() {
-    return syncer;
-  }
-
-  ChecksummedFileOpener fileOpener() {
-    return fileOpener;
-  }
-
-  ChecksumMarkClearer clearer() {
-    return clearer;
-  }
-
-  synchronized List<SlotPool> slotPools() {
-    return List.copyOf(slotPools.values());
-  }
-
-  private boolean hasAmpleSpace() {
-    try {
-      return usageOnDisk().hasAmpleSpace();
-    } catch (IOException e) {
-      return false; // a disk that can't tell its free space counts as full
-    }
-  }
-
-  SlotReclaimer reclaimer() {
-    return reclaimer;
-  }
-
-  IoThreads ioThreads() {
-    return ioThreads;
-  }
-
-  /** To be called when the index has no entry for the slot any more, or never had. */
-  void freeSlot(SlotPool slots, long slot) {
-    slots.free(slot);
+  private void noteFreed() {
     reclaimer.wake();
     log.noteFreed();
   }
 
-  LongAdder unflushedBytes() {
-    return unflushedBytes;
-  }
-
-  synchronized UnitLocks nextLocks() {
+  private synchronized UnitLocks nextLocks() {
     UnitLocks locks = lockSets.size() < LOCK_SETS ? new UnitLocks() : lockSets.remove();
     lockSets.add(locks);
     return locks;
-  }
-
-  /** Whether no volume has a slot. */
-  boolean isEmpty() {
-    return allVolumes().stream().allMatch(volume -> volume.allocatedBytes() == 0);
   }
 
   /** Flushes pending layers. Returns whether there may be more to do later. */
@@ -590,26 +514,87 @@ public final class ExtentStore implements AutoCloseable {
     return hasWork;
   }
 
-  synchronized List<LineageStore> allVolumes() {
+  private synchronized List<LineageStore> allVolumes() {
     return List.copyOf(volumes.values());
+  }
+
+  // ---- For the opener and the tests.
+
+  ExtentIndex index() {
+    return index;
+  }
+
+  LayerJournal layers() {
+    return layers;
+  }
+
+  SuperblockFile superblock() {
+    return superblock;
+  }
+
+  StoreSpace space() {
+    return space;
+  }
+
+  Syncer syncer() {
+    return syncer;
+  }
+
+  ChecksumMarkClearer clearer() {
+    return clearer;
+  }
+
+  SlotPools pools() {
+    return pools;
+  }
+
+  Dispatch dispatch() {
+    return dispatch;
+  }
+
+  SyncStatus status() {
+    return status;
   }
 
   // ---- Opening and closing.
 
-  synchronized SlotPool slotPool(int slotBytes) {
-    return slotPools.computeIfAbsent(
-        slotBytes,
-        bytes -> {
-          SlotPool slotPool = new SlotPool(fileOpener, writeback, directory, bytes);
-          reclaimer.add(slotPool);
-          space.add(slotPool);
-          return slotPool;
-        });
-  }
-
-  /** Registers a volume that is in the index. */
+  /** Makes the parts of a volume that is in the index. */
   synchronized LineageStore register(VolumeSummary summary, long syncedGeneration) {
-    LineageStore volume = new LineageStore(this, summary, syncedGeneration);
+    int unitBytes = summary.unitBytes();
+    VolumeSlots slots =
+        new VolumeSlots(
+            summary,
+            pools,
+            space,
+            new UnsyncedFiles(unflushedBytes),
+            new CompressedSlots(index, options.cache(), pools.of(unitBytes), summary),
+            compression.ages(unitBytes),
+            checksumSyncer,
+            this::noteFreed);
+    UnitRecords records =
+        new UnitRecords(
+            summary,
+            syncedGeneration,
+            slots,
+            nextLocks(),
+            new UnitRecords.Shared(index, options.cache(), layers, syncer, clearer));
+    UnitIo io = new UnitIo(records, gauges.failures());
+    PartitionHeat heat = new PartitionHeat();
+    LineageStore volume =
+        new LineageStore(
+            io,
+            heat,
+            new StoreReads(io, heat, dispatch, gauges, status),
+            new StoreWrites(io, heat, log, compression, dispatch, gauges, writeback, space),
+            new LineageStore.Shared(
+                dispatch,
+                gauges,
+                writeCounts,
+                status,
+                checksumSyncer,
+                damage,
+                reclaimer,
+                compression));
     volumes.put(summary.id(), volume);
     return volume;
   }
@@ -622,9 +607,9 @@ public final class ExtentStore implements AutoCloseable {
    */
   void start(Map<SlotPool, BitSet> used, @Nullable LogReplay replay)
       throws IOException, RocksDBException {
-    for (SlotPool slotPool : slotPools.values()) {
+    for (SlotPool slotPool : pools.all()) {
       syncer.inherit(slotPool, slotPool.begin(used.getOrDefault(slotPool, new BitSet())));
-      if (replay != null && hasLostPower) {
+      if (replay != null && status.hasLostPower()) {
         slotPool.dropChecksumsAfterLastSlot();
       }
     }
@@ -633,7 +618,7 @@ public final class ExtentStore implements AutoCloseable {
     syncer.start(this::noteEnd);
     try {
       if (replay != null) {
-        log.recover(replay);
+        log.recover(replay, fileOpener);
       }
       run.noteRunning();
     } catch (IOException | RuntimeException e) {
@@ -650,7 +635,7 @@ public final class ExtentStore implements AutoCloseable {
   private void abortStart(Exception failure) {
     syncer.close();
     try {
-      for (SlotPool slotPool : slotPools()) {
+      for (SlotPool slotPool : pools.all()) {
         slotPool.close();
       }
       layers.lowerFormat();
@@ -673,7 +658,7 @@ public final class ExtentStore implements AutoCloseable {
         superblock.release(StoreFeature.COMPRESSION);
       }
     } catch (IOException | RocksDBException e) {
-      hasLastSyncFailed = true;
+      status.noteLastSyncFailed();
       LOG.error("the journal or write log in {} could not be closed in order", directory, e);
     }
   }
@@ -691,7 +676,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   private synchronized void closeFiles() {
-    for (SlotPool slotPool : slotPools.values()) {
+    for (SlotPool slotPool : pools.all()) {
       try (slotPool) {
         syncer.syncInherited();
         for (Map.Entry<String, Long> file : slotPool.syncAll().entrySet()) {
@@ -704,7 +689,7 @@ public final class ExtentStore implements AutoCloseable {
         }
         index.sync();
       } catch (IOException | RocksDBException e) {
-        hasLastSyncFailed = true;
+        status.noteLastSyncFailed();
         LOG.error("the extent files in {} could not be closed in order", directory, e);
       }
     }

@@ -5,6 +5,8 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.log.LogRecord;
+import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +38,35 @@ import org.jspecify.annotations.Nullable;
  * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
 final class LineageLog {
-  private final LineageStore lineage;
+  /** The lineage's data, to which its records are applied. */
+  interface Target {
+
+    /** Writes what a durable record holds, and ends the request. */
+    void write(BlockRequest request, LoggedWrite record);
+
+    /**
+     * Writes a record again after a crash. Blocks.
+     *
+     * @param mayAbandon whether data that the write needs, and the disk can't read, become damaged
+     */
+    IoStatus replay(LogRecord record, ByteBuffer data, boolean mayAbandon);
+
+    /** Has the next sync cover a record that a killed process may have applied. Blocks. */
+    IoStatus adopt(LogRecord record);
+
+    /** Has a unit's map read from the index, unless memory has it. Doesn't block. */
+    void prefetchMap(long unit);
+
+    /** Has the disk fetch the checksum that a record's write is going to replace. */
+    void prefetchChecksums(LogRecord record);
+
+    boolean hasSlots();
+  }
+
+  private final VolumeId id;
+  private final Syncer.Volume volume;
+  private final Target target;
+  private final DiskWaits.Wait writeBehindSync;
   private final StoreLog log;
   private final Syncer syncer;
   private final AtomicBoolean isBeingIndexed = new AtomicBoolean();
@@ -65,10 +95,27 @@ final class LineageLog {
   private long completedFlush;
   private int zerosInFlight;
 
-  LineageLog(LineageStore lineage, StoreLog log, Syncer syncer) {
-    this.lineage = lineage;
+  LineageLog(
+      VolumeId id,
+      Syncer.Volume volume,
+      Target target,
+      StoreLog log,
+      Syncer syncer,
+      DiskWaits.Wait writeBehindSync) {
+    this.id = id;
+    this.volume = volume;
+    this.target = target;
+    this.writeBehindSync = writeBehindSync;
     this.log = log;
     this.syncer = syncer;
+  }
+
+  Target target() {
+    return target;
+  }
+
+  SlotPool mainExtents() {
+    return volume.mainExtents();
   }
 
   /** Null if the write must bypass the log. Never waits for the disk. */
@@ -81,7 +128,7 @@ final class LineageLog {
       if (isAnyAt(unapplied, record.unit(), record.offset(), record.length())) {
         return null;
       }
-      LoggedWrite write = log.append(lineage, record, data);
+      LoggedWrite write = log.append(this, record, data);
       if (write != null) {
         unapplied.add(write);
         replayed.add(write);
@@ -97,7 +144,7 @@ final class LineageLog {
       return false;
     }
     if (!isIndexed && isBeingIndexed.compareAndSet(false, true)) {
-      lineage.dirty().markMap();
+      volume.dirty().markMap();
       sync(
           status -> {
             isIndexed |= status == IoStatus.OK;
@@ -181,7 +228,7 @@ final class LineageLog {
       then.done(IoStatus.OK);
       return;
     }
-    LogRecord range = LogRecord.overwriteNotice(lineage.id(), unit, offset, length);
+    LogRecord range = LogRecord.overwriteNotice(id, unit, offset, length);
     List<ReplayedWrites.Entry> undoing;
     synchronized (this) {
       undoing = replayed.undoing(range);
@@ -190,7 +237,7 @@ final class LineageLog {
       then.done(IoStatus.OK);
       return;
     }
-    log.appendNotice(lineage, range)
+    log.appendNotice(this, range)
         .thenAccept(
             isDurable -> {
               if (isDurable) {
@@ -276,7 +323,7 @@ final class LineageLog {
       return;
     }
     syncer.flush(
-        lineage,
+        volume,
         !toRevoke.isEmpty(),
         status -> {
           if (status != IoStatus.OK || toRevoke.isEmpty()) {
@@ -298,7 +345,17 @@ final class LineageLog {
 
   /** Makes the applied writes durable in their places, with their checksums. */
   void sync(IoCompletion completion) {
-    syncer.flush(lineage, true, completion);
+    syncer.flush(volume, true, completion);
+  }
+
+  /** The same while another change waits for it. */
+  void syncForWrite(IoCompletion completion) {
+    sync(writeBehindSync.until(completion));
+  }
+
+  /** Syncs the data and the index, but revokes no record. */
+  void syncData(IoCompletion completion) {
+    syncer.flush(volume, false, completion);
   }
 
   /** For a lineage that has left the store, and may return to it empty. */

@@ -1,6 +1,5 @@
 package io.sandrift.server.store;
 
-import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
@@ -9,8 +8,6 @@ import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.CompressedSlotException.Fallback;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
-import io.sandrift.server.store.index.UnitMap;
-import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.server.store.log.LogRecord;
@@ -21,17 +18,13 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -60,29 +53,48 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private static final long FLUSH_TIMEOUT_SECONDS = 120;
 
-  private final ExtentStore store;
+  /** The parts of the store that all its lineages use. */
+  record Shared(
+      Dispatch dispatch,
+      DiskGauges gauges,
+      WriteCounts writeCounts,
+      SyncStatus status,
+      ChecksumSyncer checksums,
+      StoreDamage damage,
+      SlotReclaimer reclaimer,
+      StoreCompression compression) {}
+
+  private final Shared shared;
+  private final Dispatch dispatch;
+  private final DiskGauges gauges;
   private final VolumeId id;
   private final UnitRecords records;
   private final UnitIo io;
-  private final PartitionHeat heat = new PartitionHeat();
+  private final PartitionHeat heat;
   private final StoreReads reads;
-  private final AtomicRequests atomic;
+  private final StoreWrites writes;
   private final LineageLog log;
   private final UnitRewriter rewriter;
-  private volatile @Nullable WriteListener writeListener;
 
   /** Made on first use. Guarded by this. */
   private @Nullable LayerGarbageCollector collector;
 
-  LineageStore(ExtentStore store, VolumeSummary summary, long syncedGeneration) {
-    this.store = store;
-    this.id = summary.id();
-    this.records = new UnitRecords(store, summary, syncedGeneration);
-    this.io = new UnitIo(id, records, store.layers(), store.failures());
-    this.reads = new StoreReads(store, id, io, heat);
-    this.atomic = new AtomicRequests(io, store.dispatcher());
-    this.log = new LineageLog(this, store.log(), store.syncer());
-    this.rewriter = new UnitRewriter(store, records, io, log);
+  LineageStore(UnitIo io, PartitionHeat heat, StoreReads reads, StoreWrites writes, Shared shared) {
+    this.io = io;
+    this.heat = heat;
+    this.reads = reads;
+    this.writes = writes;
+    this.shared = shared;
+    this.dispatch = shared.dispatch;
+    this.gauges = shared.gauges;
+    this.records = io.records();
+    this.id = records.id();
+    this.log = writes.log();
+    this.rewriter = writes.rewriter();
+  }
+
+  UnitIo io() {
+    return io;
   }
 
   VolumeId id() {
@@ -130,34 +142,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** Tells one listener of all changes that end from now on; null for none. */
   public void watchWrites(@Nullable WriteListener listener) {
-    writeListener = listener;
-  }
-
-  /** Ends a change that has bypassed the log. */
-  private void written(long unit, int offset, int length, IoStatus status, IoCompletion then) {
-    log.changed(unit, offset, length);
-    tellListener(unit, offset, length, status);
-    if (status == IoStatus.OK) {
-      log.protect(unit, offset, length, then);
-    } else {
-      then.done(status);
-    }
-  }
-
-  private IoStatus tellListener(long unit, int offset, int length, IoStatus status) {
-    WriteListener listener = writeListener;
-    if (listener != null) {
-      listener.written(unit, offset, length);
-    }
-    return status;
-  }
-
-  private void end(BlockRequest request, IoStatus status) {
-    if (request.operation().isChange()) {
-      written(request.unit(), request.offset(), request.length(), status, request::end);
-    } else {
-      request.end(status);
-    }
+    writes.watch(listener);
   }
 
   // ---- Requests.
@@ -170,10 +155,10 @@ public final class LineageStore implements Stage, ExtentUsage {
           WritePath.ofLength(request.length())
               | (request.wantsDurability() ? WritePath.DURABLE : 0);
       WritePath path = WritePath.choose(facts);
-      if (path.isLogged() && !logAndWrite(request)) {
+      if (path.isLogged() && !writes.logAndWrite(request)) {
         path = WritePath.choose(facts | WritePath.NO_LOG);
       }
-      store.writes(path).increment();
+      shared.writeCounts.of(path).increment();
       if (path.isLogged()) {
         return;
       }
@@ -183,14 +168,14 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** For a replica, which has chosen the path of its write itself. */
   public void submitUnlogged(BlockRequest request) {
-    store.times().time(id, request);
+    gauges.times().time(id, request);
     switch (request.operation()) {
       case READ -> reads.read(request);
-      case WRITE -> write(request, null);
-      case ZERO -> zero(request);
-      case COMPARE_AND_WRITE -> change(request, () -> atomic.compareAndWrite(request));
-      case OR -> change(request, () -> atomic.or(request));
-      case FLUSH -> log.flush(status -> request.end(unlessRetired(status)));
+      case WRITE -> writes.writeUnlogged(request);
+      case ZERO -> writes.zero(request);
+      case COMPARE_AND_WRITE -> writes.compareAndWrite(request);
+      case OR -> writes.or(request);
+      case FLUSH -> log.flush(status -> request.end(io.unlessRetired(status)));
       case ALLOCATION -> allocation(request);
     }
   }
@@ -219,12 +204,12 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** Whether the store has no space for another unit of this lineage. */
   public boolean isFull() {
-    return store.space().isFull(slots());
+    return writes.isFull();
   }
 
   /** False if a failed sync may have left data in the page cache that the disk lacks. */
   public boolean isCacheTrusted() {
-    return store.isCacheTrusted();
+    return shared.status.isCacheTrusted();
   }
 
   /** No unit from this one on has anything. */
@@ -247,170 +232,19 @@ public final class LineageStore implements Stage, ExtentUsage {
    */
   public @Nullable LoggedWrite append(
       View view, long unit, int offset, ByteBuffer data, LogRecord.Grains grains) {
-    return data.remaining() > BlockRequest.MAX_LOGGED_BYTES
-            || !view.isWritable()
-            || io.isRetired()
-            || io.mayMeetCompressed(view, unit, offset, data.remaining())
-        ? null
-        : log.append(new LogRecord(id, view, unit, offset, data.remaining(), grains), data);
-  }
-
-  /** Returns false if the log doesn't take the write. */
-  private boolean logAndWrite(BlockRequest request) {
-    LoggedWrite write =
-        append(
-            request.view(), request.unit(), request.offset(), data(request), LogRecord.Grains.NONE);
-    if (write != null) {
-      write.written().thenRun(() -> write.apply(request)).exceptionally(FaultHandler::endOfChain);
-      write.commit();
-    }
-    return write != null;
-  }
-
-  /** Has a unit's map read from the index, unless memory has it. Doesn't block. */
-  void prefetchMap(long unit) {
-    if (records.knownMainExtent(unit) == UnitMap.UNKNOWN) {
-      runAsync(
-          store.ioThreads(), () -> io.shared(unit, () -> records.mainExtent(unit)), status -> {});
-    }
-  }
-
-  IoStatus replay(LogRecord record, ByteBuffer data, Fallback fallback) {
-    return rewriter.decompressingFor(
-        record.unit(), fallback.around(() -> io.replay(record, data.duplicate())));
-  }
-
-  void writeLogged(BlockRequest request, LoggedWrite logged) {
-    store.waits().write.until(request);
-    store.times().time(id, request, logged.waitedNanos());
-    write(request, logged);
-  }
-
-  private void write(BlockRequest request, @Nullable LoggedWrite logged) {
-    store.meter().wrote(request.length());
-    heat.wrote(request);
-    if (store.writeback().isBehind()) {
-      store.waits().slowWrite.until(request);
-      store.writeback().hold(request.length(), () -> writePooled(request, logged));
-    } else if (!store.dispatcher().isInline()) {
-      store.waits().slowWrite.until(request);
-      writePooled(request, logged);
-    } else if (logged != null) {
-      // The log's thread must not wait, and a closed store must not write.
-      store
-          .inline()
-          .attemptOnLoop(
-              id, () -> writeAtOnce(request, logged), status -> wrote(request, logged, status));
-    } else {
-      store
-          .inline()
-          .attempt(id, () -> writeAtOnce(request, null), status -> wrote(request, null, status));
-    }
-  }
-
-  private @Nullable IoStatus writeAtOnce(BlockRequest request, @Nullable LoggedWrite logged) {
-    IoStatus status =
-        store.dispatcher().isInline() // the writes that were queued before it may have been slow
-            ? io.writeAtOnce(store.dispatcher(), request, data(request), logged)
-            : null;
-    return status == null || isWorthWaiting(status) ? null : status;
-  }
-
-  private void wrote(
-      BlockRequest request, @Nullable LoggedWrite logged, @Nullable IoStatus status) {
-    if (status == null) {
-      writePooled(request, logged);
-    } else if (logged != null) {
-      request.end(tellListener(request.unit(), request.offset(), request.length(), status));
-    } else {
-      end(request, status);
-    }
-  }
-
-  private void writePooled(BlockRequest request, @Nullable LoggedWrite logged) {
-    Supplier<IoStatus> write = () -> withFreedSpace(() -> writeWatched(request, logged));
-    runAsync(
-        threadsToChange(request.unit()),
-        () -> rewriter.decompressingFor(request.unit(), write),
-        status -> wrote(request, logged, status));
-  }
-
-  /** Nothing else watches a single copy's write on the first disk, once its caller has returned. */
-  private IoStatus writeWatched(BlockRequest request, @Nullable LoggedWrite logged) {
-    store.waits().write.begin();
-    try {
-      return io.prepareAndWrite(store.dispatcher(), request, data(request), logged);
-    } finally {
-      store.waits().write.end();
-    }
-  }
-
-  private boolean isWorthWaiting(IoStatus status) {
-    return status == IoStatus.NO_SPACE && store.space().isBeingFreed();
-  }
-
-  /** Repeats a write that lacked space which was freed, and not yet reclaimed. */
-  private IoStatus withFreedSpace(Supplier<IoStatus> write) {
-    IoStatus status = write.get();
-    if (!isWorthWaiting(status)) {
-      return status;
-    }
-    store.space().awaitFreed(slots());
-    return write.get();
-  }
-
-  /**
-   * A replay writes to the newest layer that has a block, and zeros can enter a newer layer durably
-   * without a sync. So a write that was logged before the last snapshot is synced first.
-   */
-  private void zero(BlockRequest request) {
-    if (!records.isAllocated(request.unit())) {
-      // Another ZERO may have freed the unit, and still wait for its notice.
-      log.protect(
-          request.unit(),
-          request.offset(),
-          request.length(),
-          status -> request.end(unlessRetired(status)));
-      return;
-    }
-    log.beginZero(request);
-    if (log.hasApplied(
-        request.unit(),
-        record ->
-            !record.view().equals(request.view())
-                && record.overlaps(request.unit(), request.offset(), request.length()))) {
-      syncForWrite(synced -> zeroPooled(request, synced));
-    } else {
-      zeroPooled(request, IoStatus.OK);
-    }
-  }
-
-  private void zeroPooled(BlockRequest request, IoStatus synced) {
-    long unit = request.unit();
-    runAsync(
-        threadsToChange(unit),
-        () ->
-            synced == IoStatus.OK
-                ? rewriter.recompressingAfter(unit, () -> io.zero(request))
-                : synced,
-        status -> end(request, status));
-  }
-
-  /** Syncs the logged writes while another change waits for that. */
-  void syncForWrite(IoCompletion completion) {
-    log.sync(store.waits().writeBehindSync.until(completion));
+    return writes.append(view, unit, offset, data, grains);
   }
 
   /** Syncs, but revokes no record. */
   void flush(IoCompletion completion) {
-    store.syncer().flush(this, false, status -> completion.done(unlessRetired(status)));
+    log.syncData(status -> completion.done(io.unlessRetired(status)));
   }
 
   /** Makes durable what was written, so that no replay writes any of it again. Blocks. */
   public IoStatus flushAndWait() {
     CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
     log.outdateAll();
-    log.flush(status -> flushed.complete(unlessRetired(status)));
+    log.flush(status -> flushed.complete(io.unlessRetired(status)));
     return flushed
         .completeOnTimeout(IoStatus.UNAVAILABLE, FLUSH_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .join();
@@ -421,7 +255,8 @@ public final class LineageStore implements Stage, ExtentUsage {
         .allMatch(records::isKnownPlain)) {
       request.end(findAllocated(request, unit -> false));
     } else {
-      pooled(request, () -> findAllocated(request, records::isLayered));
+      Dispatch.runAsync(
+          id, dispatch.ioThreads(), () -> findAllocated(request, records::isLayered), request::end);
     }
   }
 
@@ -441,15 +276,7 @@ public final class LineageStore implements Stage, ExtentUsage {
       }
     }
     request.setAllocated(allocated);
-    return unlessRetired(status);
-  }
-
-  private IoStatus unlessRetired(IoStatus status) {
-    return io.isRetired() ? IoStatus.UNAVAILABLE : status;
-  }
-
-  static ByteBuffer data(BlockRequest request) {
-    return request.buffer().nioBuffer(request.index(), request.length());
+    return io.unlessRetired(status);
   }
 
   // ---- Copies between stores.
@@ -458,7 +285,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   @Override
   public IoStatus erase(long unit) {
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
-    written(unit, 0, records.unitBytes(), eraseLayers(unit), ended::complete);
+    writes.written(unit, 0, records.unitBytes(), eraseLayers(unit), ended::complete);
     return ended.join();
   }
 
@@ -468,10 +295,11 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** The same without blocking. */
   public void eraseLater(long unit, IoCompletion completion) {
-    runAsync(
-        store.layers().copyThreads(),
+    Dispatch.runAsync(
+        id,
+        dispatch.copyThreads(),
         () -> eraseLayers(unit),
-        status -> written(unit, 0, records.unitBytes(), status, completion));
+        status -> writes.written(unit, 0, records.unitBytes(), status, completion));
   }
 
   /**
@@ -488,13 +316,14 @@ public final class LineageStore implements Stage, ExtentUsage {
       ReadSource source,
       Consumer<@Nullable HistoryPart> then) {
     @Nullable HistoryPart[] part = new HistoryPart[1];
-    runAsync(
-        store.layers().copyThreads(),
+    Dispatch.runAsync(
+        id,
+        dispatch.copyThreads(),
         () -> {
           part[0] = new HistoryReader(records, unit, from, end, source).read(io);
           return IoStatus.OK;
         },
-        store
+        gauges
             .times()
             .timeCopy(
                 () -> part[0] == null ? 0 : part[0].lengthBytes(), status -> then.accept(part[0])));
@@ -502,8 +331,9 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** Has the disk fetch the beginning of a unit that is soon to be copied. Doesn't block. */
   public void prefetch(long unit) {
-    runAsync(
-        store.layers().copyThreads(),
+    Dispatch.runAsync(
+        id,
+        dispatch.copyThreads(),
         () -> io.shared(unit, () -> records.prefetch(unit, 0)),
         status -> {});
   }
@@ -539,8 +369,9 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private void digest(long unit, Digesting work, Consumer<@Nullable List<Long>> then) {
     AtomicReference<@Nullable List<Long>> words = new AtomicReference<>();
-    runAsync(
-        store.layers().copyThreads(),
+    Dispatch.runAsync(
+        id,
+        dispatch.copyThreads(),
         () -> io.shared(unit, () -> words.set(work.run())),
         status -> then.accept(words.get()));
   }
@@ -568,7 +399,7 @@ public final class LineageStore implements Stage, ExtentUsage {
       boolean isInSync,
       @Nullable OtherCopies others,
       IoCompletion completion) {
-    store.meter().wrote(part.lengthBytes());
+    gauges.meter().wrote(part.lengthBytes());
     int grain = part.firstGrain();
     HistoryRestorer restoring;
     Set<Long> borrowed = new HashSet<>();
@@ -595,21 +426,25 @@ public final class LineageStore implements Stage, ExtentUsage {
     }
     int offset = grain * BlockMasks.GRAIN_BYTES;
     int length = part.grains().size() * BlockMasks.GRAIN_BYTES;
-    IoCompletion timed = store.times().timeCopy(part::lengthBytes, completion);
-    runAsync(
-        store.layers().copyThreads(),
+    IoCompletion timed = gauges.times().timeCopy(part::lengthBytes, completion);
+    Dispatch.runAsync(
+        id,
+        dispatch.copyThreads(),
         () -> {
           IoStatus status = restore(unit, restoring, isInSync);
           rewriter.compressIfSpaceIsScarce(borrowed);
           if (status == IoStatus.OK && part.isCompressed()) {
-            store.compression().noteArrival(this, unit);
+            shared.compression.noteArrival(rewriter, unit);
           }
           return status;
         },
-        status -> written(unit, offset, length, status, timed));
+        status -> writes.written(unit, offset, length, status, timed));
   }
 
-  /** A history may bring zeros; see {@link #zero}. Only a copy that is in sync has data to lose. */
+  /**
+   * A history may bring zeros; see {@link StoreWrites#zero}. Only a copy that is in sync has data
+   * to lose.
+   */
   private IoStatus restore(long unit, HistoryRestorer restoring, boolean isInSync) {
     IoStatus synced =
         isInSync && log.hasApplied(unit, record -> true) ? flushAndWait() : IoStatus.OK;
@@ -631,8 +466,9 @@ public final class LineageStore implements Stage, ExtentUsage {
       int length,
       Consumer<@Nullable ReadableSectors> then) {
     ReadableSectors found = ReadableSectors.lost(length);
-    runAsync(
-        store.ioThreads(),
+    Dispatch.runAsync(
+        id,
+        dispatch.ioThreads(),
         () ->
             io.shared(unit, () -> new UnitDamage(records, unit).salvage(view.get(), offset, found)),
         status -> then.accept(status == IoStatus.OK ? found : null));
@@ -653,20 +489,14 @@ public final class LineageStore implements Stage, ExtentUsage {
       @Nullable OtherCopies others,
       IoCompletion completion) {
     UnitIo.Work repair = () -> new UnitDamage(records, unit).repair(view.get(), offset, good);
-    runAsync(
-        threadsToChange(unit),
+    Dispatch.runAsync(
+        id,
+        writes.threadsToChange(unit),
         () ->
             rewriter.recompressingAfter(
                 unit,
                 Fallback.fetchingFrom(others).around(() -> io.exclusive(unit, "repaired", repair))),
-        status -> written(unit, offset, good.bytes().capacity(), status, completion));
-  }
-
-  /** What is known to be damaged in a unit, as far as these views show it. Blocks. */
-  List<DamagedRange> damage(long unit, Map<Long, View> views) {
-    List<DamagedRange> ranges = new ArrayList<>();
-    io.shared(unit, () -> ranges.addAll(new UnitDamage(records, unit).ranges(views)));
-    return ranges;
+        status -> writes.written(unit, offset, good.bytes().capacity(), status, completion));
   }
 
   /**
@@ -677,12 +507,13 @@ public final class LineageStore implements Stage, ExtentUsage {
    */
   public void seal(long number) {
     if (records.seal().mayBeBelow(number)) {
-      store.checksumSyncer().seal(this, number);
+      shared.checksums.seal(
+          id,
+          records.seal(),
+          number,
+          shared.damage::hasNoUnverifiedBlocks,
+          () -> isCacheTrusted() && flushAndWait() == IoStatus.OK);
     }
-  }
-
-  IoStatus shared(long unit, UnitIo.Work work) {
-    return io.shared(unit, work);
   }
 
   // ---- Passes over all units, which block.
@@ -700,7 +531,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   public boolean collect(Collection<View> live, long number, BooleanSupplier shouldContinue) {
     BooleanSupplier pass =
         () -> records.scan(() -> collector().collect(new LiveViews(live), number, shouldContinue));
-    return live.isEmpty() || store.reclaimer().duringMerge(pass);
+    return live.isEmpty() || shared.reclaimer.duringMerge(pass);
   }
 
   /** See {@link LayerGarbageCollector#isFreeOf}. */
@@ -717,7 +548,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     if (collector == null) {
       collector =
           new LayerGarbageCollector(
-              records, io, rewriter, this::flushAndWait, new BackgroundThrottle(store.meter()));
+              records, io, rewriter, this::flushAndWait, new BackgroundThrottle(gauges.meter()));
     }
     return collector;
   }
@@ -801,32 +632,5 @@ public final class LineageStore implements Stage, ExtentUsage {
   private UncheckedIOException unreadable(RocksDBException e) {
     return new UncheckedIOException(
         new IOException("the layers of volume " + id + " can't be read: " + e.getMessage(), e));
-  }
-
-  // ---- On other threads.
-
-  /** A change of a compressed unit waits for a sync. */
-  private Executor threadsToChange(long unit) {
-    return records.mayBeCompressed(unit) ? store.compression().threads() : store.ioThreads();
-  }
-
-  private void change(BlockRequest request, Supplier<IoStatus> work) {
-    runAsync(
-        threadsToChange(request.unit()),
-        () -> rewriter.decompressingFor(request.unit(), work),
-        status -> end(request, status));
-  }
-
-  private void pooled(BlockRequest request, Supplier<IoStatus> work) {
-    runAsync(store.ioThreads(), work, status -> end(request, status));
-  }
-
-  private void runAsync(Executor threads, Supplier<IoStatus> work, IoCompletion completion) {
-    try {
-      threads.execute(() -> completion.done(Objects.requireNonNull(InlineIo.guarded(id, work))));
-    } catch (RejectedExecutionException e) {
-      // The store is closing, or the queue is full: the initiator tries again.
-      completion.done(IoStatus.UNAVAILABLE);
-    }
   }
 }

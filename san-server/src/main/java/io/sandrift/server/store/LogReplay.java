@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.CompressedSlotException.Fallback;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.log.LogReader;
@@ -30,6 +30,14 @@ enum LogReplay {
   QUICK,
   CAREFUL;
 
+  /** The parts of a store that a replay uses. */
+  record Destination(
+      Lineages<LineageLog> lineages,
+      StoreSpace space,
+      ChecksummedFileOpener fileOpener,
+      Syncer syncer,
+      boolean hasLostPower) {}
+
   /** The disk has failed a write, or its sync. */
   static final class WriteFailure extends IOException {
     private static final long serialVersionUID = 1;
@@ -40,23 +48,22 @@ enum LogReplay {
   }
 
   /** Runs before the store forgets that it has lost power. */
-  void run(ExtentStore store, LogReader reader, BadSectors badSectors) throws IOException {
-    Set<LineageStore> written = new HashSet<>();
+  void run(Destination store, LogReader reader, BadSectors badSectors) throws IOException {
+    Set<LineageLog> written = new HashSet<>();
     store.space().setUnlimited(true); // these writes were acknowledged
     store.fileOpener().writeSingly(this == CAREFUL ? badSectors : null);
     reader.replay(
         (record, data) -> {
-          LineageStore lineage = store.find(record.lineage()).orElse(null);
+          LineageLog lineage = store.lineages().find(record.lineage()).orElse(null);
           if (lineage == null) {
             return;
           }
           written.add(lineage);
-          BadSectors.Access redo = () -> require(lineage.replay(record, data, Fallback.REFUSE));
+          BadSectors.Access redo = () -> require(lineage.target().replay(record, data, false));
           if (this == QUICK) {
             redo.run();
           } else if (!badSectors.attemptUntilTimeout(redo)
-              && !badSectors.attempt(
-                  () -> require(lineage.replay(record, data, Fallback.ABANDON)))) {
+              && !badSectors.attempt(() -> require(lineage.target().replay(record, data, true)))) {
             requireWorkingStore(store);
             reader.noteLostWrite();
           }
@@ -65,10 +72,10 @@ enum LogReplay {
     if (reader.isLive() && !store.hasLostPower()) {
       // What was left out, or is in an old log, must be durable before its record goes.
       for (LogRecord record : reader.records()) {
-        LineageStore lineage = store.find(record.lineage()).orElse(null);
+        LineageLog lineage = store.lineages().find(record.lineage()).orElse(null);
         if (lineage != null) {
           written.add(lineage);
-          require(lineage.shared(record.unit(), () -> lineage.records().adopt(record)));
+          require(lineage.target().adopt(record));
         }
       }
     }
@@ -82,7 +89,7 @@ enum LogReplay {
    * After one failed sync the store decompresses no unit, and after one failure the index refuses
    * all writes, until they are opened again. Neither is a bad sector.
    */
-  private static void requireWorkingStore(ExtentStore store) throws IOException {
+  private static void requireWorkingStore(Destination store) throws IOException {
     if (store.syncer().isFailed()) {
       throw new WriteFailure();
     }

@@ -17,18 +17,18 @@ import io.sandrift.server.store.log.WriteLog;
  * </pre>
  */
 public final class LoggedWrite extends LogEntry {
-  private final LineageStore lineage;
+  private final LineageLog lineage;
   private final WriteLog<LoggedWrite> log;
   private volatile boolean needsNoFlush;
   private volatile boolean isSettled;
 
-  LoggedWrite(LineageStore lineage, WriteLog<LoggedWrite> log, LogRecord record) {
+  LoggedWrite(LineageLog lineage, WriteLog<LoggedWrite> log, LogRecord record) {
     super(record);
     this.lineage = lineage;
     this.log = log;
   }
 
-  LineageStore lineage() {
+  LineageLog lineage() {
     return lineage;
   }
 
@@ -50,15 +50,15 @@ public final class LoggedWrite extends LogEntry {
   public void apply(BlockRequest write) {
     if (written().getNow(false)) {
       write.onEnd(this::applied);
-      lineage.writeLogged(write, this);
+      lineage.target().write(write, this);
     } else {
-      write.end(lineage.log().unwritten(this));
+      write.end(lineage.unwritten(this));
     }
   }
 
   /** Called under the unit's lock, once the store has the data. */
   void noteStored() {
-    needsNoFlush = lineage.log().applied(this);
+    needsNoFlush = lineage.applied(this);
   }
 
   private void applied(BlockRequest write, IoStatus status) {
@@ -67,7 +67,7 @@ public final class LoggedWrite extends LogEntry {
       isSettled = true;
       write.end(status);
       // A unit's first write needs no map, but its next access does.
-      lineage.prefetchMap(record().unit());
+      lineage.target().prefetchMap(record().unit());
     } else {
       // A part may have been written, and only the log record protects its checksums against a
       // power cut.
@@ -82,7 +82,6 @@ public final class LoggedWrite extends LogEntry {
    */
   public void abandon(Runnable then) {
     lineage
-        .log()
         .abandon(this)
         .thenRun(
             () -> {
@@ -94,8 +93,8 @@ public final class LoggedWrite extends LogEntry {
 
   @Override
   protected void prefetch() {
-    lineage.prefetchMap(record().unit());
-    lineage.records().prefetchChecksums(record().unit(), record().view(), record().offset());
+    lineage.target().prefetchMap(record().unit());
+    lineage.target().prefetchChecksums(record());
   }
 
   @Override

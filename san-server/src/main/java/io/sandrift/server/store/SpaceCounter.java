@@ -3,7 +3,6 @@ package io.sandrift.server.store;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.file.Threads;
-import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -15,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.rocksdb.RocksDBException;
@@ -68,20 +67,39 @@ final class SpaceCounter {
   /** Slots of this size in all are counted in a moment, before the store starts. */
   private static final long SMALL_BYTES = 256 << 20;
 
+  /** A volume whose space is counted. */
+  interface Volume {
+    VolumeId id();
+
+    VolumeSpace space();
+
+    /** Adds each of its slots to its space, unless that is done. Blocks. */
+    void countSlots(BooleanSupplier shouldContinue) throws RocksDBException;
+  }
+
   private record Saved(long slotBytes, long writtenBytes) {}
 
-  private final ExtentStore store;
+  private final SlotPools pools;
+  private final StoreSpace space;
+  private final boolean hasLostPower;
   private final FileLayer layer;
   private final Path path;
-  private final Supplier<List<LineageStore>> volumes;
+  private final Lineages<Volume> volumes;
   private final Thread thread = new Thread(this::count, "store-count");
   private volatile Trusted state = Trusted.NOTHING;
   private volatile boolean areTotalsExact;
   private volatile boolean isClosed;
 
   SpaceCounter(
-      ExtentStore store, FileLayer layer, Path path, Supplier<List<LineageStore>> volumes) {
-    this.store = store;
+      SlotPools pools,
+      StoreSpace space,
+      boolean hasLostPower,
+      FileLayer layer,
+      Path path,
+      Lineages<Volume> volumes) {
+    this.pools = pools;
+    this.space = space;
+    this.hasLostPower = hasLostPower;
     this.layer = layer;
     this.path = path;
     this.volumes = volumes;
@@ -97,24 +115,24 @@ final class SpaceCounter {
     Map<VolumeId, Saved> saved = new HashMap<>();
     Trusted found = load(saved);
     boolean isUnchanged = true;
-    for (LineageStore volume : volumes.get()) {
+    for (Volume volume : volumes.all()) {
       Saved its = saved.getOrDefault(volume.id(), new Saved(0, 0));
-      isUnchanged &= its.slotBytes() == space(volume).slotBytes();
-      long slotBytes = Math.max(its.slotBytes(), space(volume).slotBytes());
+      isUnchanged &= its.slotBytes() == volume.space().slotBytes();
+      long slotBytes = Math.max(its.slotBytes(), volume.space().slotBytes());
       // Never more than the last count: a disk that seemed fuller could have its trash purged.
-      space(volume).estimate((double) its.writtenBytes() / Math.max(1, slotBytes));
+      volume.space().estimate((double) its.writtenBytes() / Math.max(1, slotBytes));
     }
     // Slots that have changed after an orderly end show that another version has run.
-    boolean isOutdated = store.hasLostPower() || (found == Trusted.BITS_AND_SUMS && !isUnchanged);
+    boolean isOutdated = hasLostPower || (found == Trusted.BITS_AND_SUMS && !isUnchanged);
     state = isOutdated || found == Trusted.NOTHING ? Trusted.NOTHING : Trusted.BITS;
     if (found == Trusted.BITS_AND_SUMS && !isOutdated) {
-      for (LineageStore volume : volumes.get()) {
-        space(volume).setExact(saved.getOrDefault(volume.id(), new Saved(0, 0)).writtenBytes());
+      for (Volume volume : volumes.all()) {
+        volume.space().setExact(saved.getOrDefault(volume.id(), new Saved(0, 0)).writtenBytes());
       }
       areTotalsExact = true;
     } else {
       owned.forEach(SlotPool::setUncounted);
-      store.space().setEstimated(true);
+      space.setEstimated(true);
     }
     save();
   }
@@ -129,13 +147,13 @@ final class SpaceCounter {
   }
 
   private long slotBytes() {
-    return volumes.get().stream().mapToLong(volume -> space(volume).slotBytes()).sum();
+    return volumes.all().stream().mapToLong(volume -> volume.space().slotBytes()).sum();
   }
 
   private void count() {
     try {
       if (state == Trusted.NOTHING) {
-        for (SlotPool pool : store.slotPools()) {
+        for (SlotPool pool : pools.all()) {
           for (int file = 0; file < pool.fileLimit() && !isClosed; file++) {
             pool.measure(file);
           }
@@ -143,9 +161,9 @@ final class SpaceCounter {
         state = isClosed ? Trusted.NOTHING : Trusted.BITS;
         save();
       }
-      for (LineageStore volume : volumes.get()) {
-        if (!isClosed && !space(volume).isCounted()) {
-          count(volume);
+      for (Volume volume : volumes.all()) {
+        if (!isClosed && !volume.space().isCounted()) {
+          volume.countSlots(() -> !isClosed);
         }
       }
       areTotalsExact = !isClosed;
@@ -153,36 +171,8 @@ final class SpaceCounter {
       LOG.warn(
           "the space in {} is only estimated until a restart; check the disk", path.getParent(), e);
     } finally {
-      store.space().setEstimated(false);
+      space.setEstimated(false);
     }
-  }
-
-  /** Needs no lock: a slot that is freed or taken meanwhile is counted by that. */
-  private void count(LineageStore volume) throws RocksDBException {
-    UnitRecords records = volume.records();
-    BitSet mainExtents = new BitSet();
-    BitSet grains = new BitSet();
-    store
-        .index()
-        .readExtents(
-            volume.id(),
-            0,
-            Long.MAX_VALUE,
-            (unit, mainExtent) -> mainExtents.set((int) mainExtent));
-    records
-        .index()
-        .scan(
-            0,
-            Long.MAX_VALUE,
-            unit ->
-                new UnitLayers(records.grains(), unit.decode(records.grains()))
-                    .ownSlots()
-                    .forEach(grains::set));
-    VolumeSlots slots = records.slots();
-    mainExtents.stream()
-        .takeWhile(slot -> !isClosed)
-        .forEach(slot -> slots.count(slots.mainExtents(), slot));
-    grains.stream().takeWhile(slot -> !isClosed).forEach(slot -> slots.count(slots.grains(), slot));
   }
 
   /** Keeps the estimates fresh that a start after a crash begins with. */
@@ -196,7 +186,7 @@ final class SpaceCounter {
     Threads.join(thread);
     Trusted end = state == Trusted.BITS && areTotalsExact ? Trusted.BITS_AND_SUMS : state;
     try {
-      for (SlotPool pool : store.slotPools()) {
+      for (SlotPool pool : pools.all()) {
         pool.syncWrittenBlocks();
       }
     } catch (IOException e) {
@@ -207,20 +197,20 @@ final class SpaceCounter {
   }
 
   private Trusted trusted(Trusted ifBitsAreRight) {
-    return store.slotPools().stream().anyMatch(SlotPool::hasLostWrittenBlocks)
+    return pools.all().stream().anyMatch(SlotPool::hasLostWrittenBlocks)
         ? Trusted.NOTHING
         : ifBitsAreRight;
   }
 
   private void save(Trusted trusted, boolean isDurable) {
-    List<LineageStore> all = volumes.get();
+    List<Volume> all = volumes.all();
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + all.size() * VOLUME_BYTES + Integer.BYTES);
     bytes.putInt(FORMAT).putInt(trusted.code).putInt(all.size());
-    for (LineageStore volume : all) {
+    for (Volume volume : all) {
       UUID id = volume.id().value();
       bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-      bytes.putLong(space(volume).slotBytes()).putLong(space(volume).writtenBytes());
+      bytes.putLong(volume.space().slotBytes()).putLong(volume.space().writtenBytes());
     }
     bytes.putInt(crc(bytes, bytes.position()));
     try (ExtentFile file = layer.open(path)) {
@@ -261,9 +251,5 @@ final class SpaceCounter {
     CRC32C crc = new CRC32C();
     crc.update(bytes.slice(0, length));
     return (int) crc.getValue();
-  }
-
-  private static VolumeSpace space(LineageStore volume) {
-    return volume.records().slots().space();
   }
 }

@@ -1,6 +1,8 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.compression.SlotAges;
+import io.sandrift.server.store.file.SuperblockFile;
+import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.space.Fullness;
@@ -45,9 +47,13 @@ public final class StoreCompression {
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
-  private record Arrival(LineageStore lineage, long unit) {}
+  private record Arrival(UnitRewriter lineage, long unit) {}
 
-  private final ExtentStore store;
+  private final ExtentIndex index;
+  private final SuperblockFile superblock;
+  private final StoreSpace space;
+  private final Lineages<UnitRewriter> lineages;
+  private final ColdUnitCompressor.Disk disk;
   private final Map<Integer, SlotAges> agesBySlotSize = new ConcurrentHashMap<>();
   private final ExecutorService threads =
       IoThreads.pool("store-unpack-", THREADS, THREADS, new LinkedBlockingQueue<>(MAX_WAITING));
@@ -57,8 +63,17 @@ public final class StoreCompression {
   private @Nullable ColdUnitCompressor compressor;
   private boolean isClosed;
 
-  StoreCompression(ExtentStore store) {
-    this.store = store;
+  StoreCompression(
+      ExtentIndex index,
+      SuperblockFile superblock,
+      StoreSpace space,
+      Lineages<UnitRewriter> lineages,
+      ColdUnitCompressor.Disk disk) {
+    this.index = index;
+    this.superblock = superblock;
+    this.space = space;
+    this.lineages = lineages;
+    this.disk = disk;
   }
 
   /**
@@ -68,42 +83,51 @@ public final class StoreCompression {
    */
   public synchronized void start(Duration coldAfter, Function<VolumeId, Policy> policies) {
     if (compressor == null && !isClosed) {
-      compressor = new ColdUnitCompressor(store, coldAfter, policies);
+      compressor = newCompressor(coldAfter, policies);
       compressor.start();
     }
   }
 
+  ColdUnitCompressor newCompressor(Duration coldAfter, Function<VolumeId, Policy> policies) {
+    return new ColdUnitCompressor(this, lineages, disk, coldAfter, policies);
+  }
+
+  /** Makes the rewriter of one lineage. */
+  UnitRewriter newRewriter(UnitIo io, LineageLog log) {
+    return new UnitRewriter(io, log, superblock, this::isSpaceScarce);
+  }
+
   /** Of all volumes. */
   public Savings savings() {
-    return store.index().summary().volumes().stream()
+    return index.summary().volumes().stream()
         .map(volume -> volume.totals().savings())
         .reduce(Savings.NONE, Savings::plus);
   }
 
   public Savings savings(VolumeId lineage) {
-    return store
+    return lineages
         .find(lineage)
-        .map(its -> its.records().slots().compressed().savings())
+        .map(its -> its.io().records().slots().compressed().savings())
         .orElse(Savings.NONE);
   }
 
   /** Reads a sample of a lineage's units, for a few seconds at most. Doesn't block. */
   public CompletableFuture<CompressionEstimate> estimate(VolumeId lineage) {
-    return store
+    return lineages
         .find(lineage)
         .map(its -> CompletableFuture.supplyAsync(() -> CompressionEstimate.of(its), threads))
         .orElse(CompletableFuture.completedFuture(CompressionEstimate.NONE));
   }
 
   /** The bytes that background work may decompress, before the disk counts as filling up. */
-  public static long spareBytes(StoreUsage disk) {
-    return new Fullness(disk.capacity(), disk.allocated()).bytesBelow(Fullness.Level.FILLING);
+  public static long spareBytes(StoreUsage usage) {
+    return new Fullness(usage.capacity(), usage.allocated()).bytesBelow(Fullness.Level.FILLING);
   }
 
   /** A disk that can't tell its free space counts as full. */
   boolean isSpaceScarce() {
     try {
-      return !store.hasFreeSpace() || spareBytes(store.usageOnDisk()) <= 0;
+      return !space.disk().hasFreeSpace(System.nanoTime()) || spareBytes(space.usageOnDisk()) <= 0;
     } catch (IOException e) {
       return true;
     }
@@ -125,7 +149,7 @@ public final class StoreCompression {
    * Has a unit compressed soon that is compressed at the source of its copy, so that the copy takes
    * the space that was planned for it. If many wait, the caller does that, and so slows the copy.
    */
-  void noteArrival(LineageStore lineage, long unit) {
+  void noteArrival(UnitRewriter lineage, long unit) {
     List<Arrival> due;
     synchronized (this) {
       arrivals.remove(new Arrival(lineage, unit));
@@ -155,7 +179,7 @@ public final class StoreCompression {
         .collect(
             Collectors.groupingBy(
                 Arrival::lineage, Collectors.mapping(Arrival::unit, Collectors.toList())))
-        .forEach((lineage, units) -> lineage.rewriter().compress(units));
+        .forEach((lineage, units) -> lineage.compress(units));
   }
 
   /** Returns false if some work hasn't ended in time. */

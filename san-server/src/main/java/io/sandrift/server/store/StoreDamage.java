@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksummedFile;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.checksum.DamagedBlocks;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.layer.UnitLayers;
@@ -24,11 +25,15 @@ import org.rocksdb.RocksDBException;
  */
 public final class StoreDamage {
 
-  private final ExtentStore store;
+  private final SlotPools pools;
+  private final ChecksummedFileOpener fileOpener;
+  private final Lineages<UnitIo> lineages;
   private volatile Runnable listener = () -> {};
 
-  StoreDamage(ExtentStore store) {
-    this.store = store;
+  StoreDamage(SlotPools pools, ChecksummedFileOpener fileOpener, Lineages<UnitIo> lineages) {
+    this.pools = pools;
+    this.fileOpener = fileOpener;
+    this.lineages = lineages;
   }
 
   /** Tells one listener whenever there may be new damage; it must not block. */
@@ -62,7 +67,7 @@ public final class StoreDamage {
 
   /** How many blocks are known to be unverified. */
   public long unverifiedBlocks() {
-    return store.fileOpener().unverifiedBlocks();
+    return fileOpener.unverifiedBlocks();
   }
 
   /** Whether the scrubber has yet to read regions that a power cut has left unverified. */
@@ -75,11 +80,16 @@ public final class StoreDamage {
     return units(lineage, ChecksummedFile::unverified, SlotPool::isUnverified);
   }
 
+  /** False also if that isn't known yet. Blocks. */
+  boolean hasNoUnverifiedBlocks(VolumeId lineage) throws StoreException {
+    return unverifiedBlocks() == 0 || (!hasUnchecked() && unverifiedUnits(lineage).isEmpty());
+  }
+
   /** See {@link UnitDamage#unverifiedRanges}. Blocks; empty if the unit can't be read. */
   public Optional<List<DamagedRange>> unverifiedRanges(
       VolumeId lineage, long unit, Map<Long, View> views) {
     List<DamagedRange> ranges = new ArrayList<>();
-    return store
+    return lineages
         .find(lineage)
         .filter(
             its ->
@@ -94,7 +104,7 @@ public final class StoreDamage {
 
   /** Accepts the unverified blocks of a stripe unit as good. Blocks. */
   public void acceptUnverified(VolumeId lineage, long unit) {
-    store
+    lineages
         .find(lineage)
         .ifPresent(
             its ->
@@ -109,25 +119,21 @@ public final class StoreDamage {
       VolumeId lineage, Function<ChecksummedFile, DamagedBlocks> blocks, SlotTest isAffected)
       throws StoreException {
     SortedSet<Long> units = new TreeSet<>();
-    LineageStore volume = store.find(lineage).orElse(null);
+    UnitIo volume = lineages.find(lineage).orElse(null);
     if (volume == null) {
       return units;
     }
     UnitRecords records = volume.records();
+    SlotPool mainExtents = records.slots().mainExtents();
     SlotPool grains = records.slots().grains();
     try {
-      if (hasAny(volume.slots(), blocks)) {
-        store
-            .index()
-            .readExtents(
-                lineage,
-                0,
-                Long.MAX_VALUE,
-                (unit, mainExtent) -> {
-                  if (isAffected.test(volume.slots(), mainExtent, 0, records.unitBytes())) {
-                    units.add(unit);
-                  }
-                });
+      if (hasAny(mainExtents, blocks)) {
+        records.scanMainExtents(
+            (unit, mainExtent) -> {
+              if (isAffected.test(mainExtents, mainExtent, 0, records.unitBytes())) {
+                units.add(unit);
+              }
+            });
       }
       if (!hasAny(grains, blocks)) {
         return units;
@@ -153,8 +159,14 @@ public final class StoreDamage {
 
   /** The damaged ranges of a unit that these views can see. Blocks. */
   public List<DamagedRange> ranges(VolumeId lineage, long unit, Map<Long, View> views) {
-    LineageStore volume = store.find(lineage).orElse(null);
-    return volume == null ? List.of() : volume.damage(unit, views);
+    List<DamagedRange> ranges = new ArrayList<>();
+    lineages
+        .find(lineage)
+        .ifPresent(
+            its ->
+                its.shared(
+                    unit, () -> ranges.addAll(new UnitDamage(its.records(), unit).ranges(views))));
+    return ranges;
   }
 
   private static boolean hasAny(SlotPool slots, Function<ChecksummedFile, DamagedBlocks> blocks) {
@@ -162,7 +174,7 @@ public final class StoreDamage {
   }
 
   private long sum(ToLongFunction<ChecksummedFile> number) {
-    return store.slotPools().stream()
+    return pools.all().stream()
         .flatMap(pool -> pool.openFiles().values().stream())
         .mapToLong(number)
         .sum();

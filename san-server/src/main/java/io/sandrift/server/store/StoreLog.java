@@ -4,10 +4,12 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.file.StoreFeature;
+import io.sandrift.server.store.file.SuperblockFile;
 import io.sandrift.server.store.log.CheckpointStalls;
 import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
@@ -58,11 +60,20 @@ public final class StoreLog {
     void save() throws IOException;
   }
 
-  private final ExtentStore store;
+  /** The log's file, and the size of the ring in it. */
+  record Ring(FileLayer layer, Path path, int bytes) {}
+
+  private final SuperblockFile superblock;
+  private final Syncer syncer;
+  private final SyncStatus status;
+  private final StoreSpace space;
+  private final DiskWaits waits;
+  private final InlineIo inline;
+  private final Lineages<LineageLog> lineages;
   private final FileLayer layer;
-  private final Path directory;
+
   private final Path path;
-  private final StoreOptions options;
+  private final int logBytes;
   private final Worker thread = new Worker("store-checkpoint");
   private final OnDemandTask periodic = thread.whileNeeded(CHECKPOINT_PAUSE, this::maintain);
   private final AtomicBoolean isOpening = new AtomicBoolean();
@@ -76,23 +87,44 @@ public final class StoreLog {
   private volatile @Nullable Marks marks;
   private volatile @Nullable WriteLog<LoggedWrite> log;
 
-  StoreLog(ExtentStore store, FileLayer layer, Path directory, StoreOptions options) {
-    this.store = store;
-    this.layer = layer;
-    this.directory = directory;
-    this.path = directory.resolve("write-log");
-    this.options = options;
+  StoreLog(
+      Ring ring,
+      SuperblockFile superblock,
+      Syncer syncer,
+      SyncStatus status,
+      StoreSpace space,
+      DiskWaits waits,
+      InlineIo inline,
+      Lineages<LineageLog> lineages) {
+    this.layer = ring.layer;
+    this.path = ring.path;
+    this.logBytes = ring.bytes;
+    this.superblock = superblock;
+    this.syncer = syncer;
+    this.status = status;
+    this.space = space;
+    this.waits = waits;
+    this.inline = inline;
+    this.lineages = lineages;
+  }
+
+  /** Makes the tracker of one lineage's records. */
+  LineageLog forLineage(VolumeId id, Syncer.Volume volume, LineageLog.Target target) {
+    return new LineageLog(id, volume, target, this, syncer, waits.writeBehindSync);
   }
 
   /** For a start that finds the format raised. */
-  void recover(LogReplay replay) throws IOException {
+  void recover(LogReplay replay, ChecksummedFileOpener fileOpener) throws IOException {
     isFormatRaised = true;
     try (ExtentFile file = layer.open(path)) {
       BadSectors badSectors = BadSectors.beside(layer, path);
       LogReader reader = new LogReader(file, badSectors);
       long began = System.nanoTime();
       LOG.info("Recovering {} records of {}", reader.records().size(), path);
-      replay.run(store, reader, badSectors);
+      replay.run(
+          new LogReplay.Destination(lineages, space, fileOpener, syncer, status.hasLostPower()),
+          reader,
+          badSectors);
       LOG.info(
           "Recovered {} in {} ms", path, Duration.ofNanos(System.nanoTime() - began).toMillis());
       recovered = reader.records();
@@ -103,7 +135,7 @@ public final class StoreLog {
   /** Restores the marks that a crash has left, and allows logging. Before any replica opens. */
   public void start(Marks ofLedger) {
     for (LogRecord record : recovered) {
-      if (record.grains().count() > 0 && store.find(record.lineage()).isPresent()) {
+      if (record.grains().count() > 0 && lineages.find(record.lineage()).isPresent()) {
         ofLedger.restore(record.lineage(), record.grains());
       }
     }
@@ -148,7 +180,7 @@ public final class StoreLog {
 
   private void open() {
     try {
-      if (hasFreeSpace() && store.isHealthy() && saveMarks()) {
+      if (hasFreeSpace() && status.isHealthy() && saveMarks()) {
         if (isFormatRaised) {
           setFormat(false); // the last run's records are about to be overwritten
         }
@@ -163,9 +195,8 @@ public final class StoreLog {
   }
 
   private boolean hasFreeSpace() throws IOException {
-    return layer.length(path) > options.logBytes()
-        || layer.usableBytes(directory) - options.reserveBytes()
-            >= (long) MIN_FREE_SPACE_FACTOR * options.logBytes();
+    return layer.length(path) > logBytes
+        || space.bytesBeyondReserve() >= (long) MIN_FREE_SPACE_FACTOR * logBytes;
   }
 
   /** Null on a file system where an overwrite takes space: a revocation must never lack it. */
@@ -175,12 +206,11 @@ public final class StoreLog {
       return null;
     }
     try (ExtentFile cached = layer.open(path)) {
-      int fillerSum = WriteLog.fill(cached, options.logBytes());
+      int fillerSum = WriteLog.fill(cached, logBytes);
       if (thread.isClosed()) {
         throw new IOException("the store is closing");
       }
-      WriteLog<LoggedWrite> begun =
-          new WriteLog<>(file, options.logBytes(), fillerSum, new Accesses());
+      WriteLog<LoggedWrite> begun = new WriteLog<>(file, logBytes, fillerSum, new Accesses());
       setFormat(true);
       return begun;
     } catch (IOException e) {
@@ -193,30 +223,30 @@ public final class StoreLog {
   private void setFormat(boolean hasLog) throws IOException {
     isFormatRaised = true; // a change that fails may have been made
     if (hasLog) {
-      store.superblock().require(StoreFeature.WRITE_LOG);
+      superblock.require(StoreFeature.WRITE_LOG);
     } else {
-      store.superblock().release(StoreFeature.WRITE_LOG, StoreFeature.FIRST_WRITE_LOG);
+      superblock.release(StoreFeature.WRITE_LOG, StoreFeature.FIRST_WRITE_LOG);
     }
     isFormatRaised = hasLog;
   }
 
   /** Null if the log doesn't take the write. */
-  @Nullable LoggedWrite append(LineageStore lineage, LogRecord record, ByteBuffer data) {
+  @Nullable LoggedWrite append(LineageLog lineage, LogRecord record, ByteBuffer data) {
     WriteLog<LoggedWrite> open = log;
-    if (open == null || !store.isHealthy() || store.space().wasFull(lineage.slots())) {
+    if (open == null || !status.isHealthy() || space.wasFull(lineage.mainExtents())) {
       return null;
     }
     LoggedWrite write = new LoggedWrite(lineage, open, record);
     if (!open.append(write, data)) {
       return null;
     }
-    store.waits().logRecord.begin();
-    write.written().thenRun(store.waits().logRecord::end).exceptionally(FaultHandler::endOfChain);
+    waits.logRecord.begin();
+    write.written().thenRun(waits.logRecord::end).exceptionally(FaultHandler::endOfChain);
     return write;
   }
 
   /** Writes an overwrite notice. Completes with false if the log doesn't take it. */
-  CompletableFuture<Boolean> appendNotice(LineageStore lineage, LogRecord record) {
+  CompletableFuture<Boolean> appendNotice(LineageLog lineage, LogRecord record) {
     LoggedWrite notice = append(lineage, record, ByteBuffer.allocate(0));
     if (notice == null) {
       return CompletableFuture.completedFuture(false);
@@ -237,7 +267,7 @@ public final class StoreLog {
   }
 
   private IoStatus failure() {
-    if (!store.isHealthy()) {
+    if (!status.isHealthy()) {
       return IoStatus.MEDIUM_ERROR;
     }
     return thread.isClosed() ? IoStatus.UNAVAILABLE : IoStatus.NO_SPACE;
@@ -250,8 +280,8 @@ public final class StoreLog {
     }
   }
 
-  void noteDeleted(LineageStore lineage) {
-    if (lineage.log().wasUsed()) {
+  void noteDeleted(LineageLog lineage) {
+    if (lineage.wasUsed()) {
       hasDeletedData = true;
     }
     noteFreed();
@@ -261,7 +291,10 @@ public final class StoreLog {
   synchronized boolean maintain() {
     boolean hasRecords = checkpoint();
     WriteLog<LoggedWrite> open = log;
-    if (open != null && store.isHealthy() && (hasDeletedData || store.isEmpty())) {
+    if (open != null
+        && status.isHealthy()
+        && (hasDeletedData
+            || lineages.all().stream().noneMatch(each -> each.target().hasSlots()))) {
       if (!open.endIfEmpty()) {
         return true;
       }
@@ -292,7 +325,7 @@ public final class StoreLog {
   /** Blocks. Returns whether another checkpoint is needed. */
   synchronized boolean checkpoint() {
     WriteLog<LoggedWrite> open = log;
-    if (open == null || !store.isHealthy()) {
+    if (open == null || !status.isHealthy()) {
       return false;
     }
     open.commit(); // in case the loop that was to do so is blocked
@@ -301,7 +334,7 @@ public final class StoreLog {
     CompletableFuture<IoStatus> synced =
         syncAll(settled.entries().stream().map(LoggedWrite::lineage).distinct().toList());
     if (saveMarks() && synced.join() == IoStatus.OK && open.retire(settled)) {
-      settled.entries().forEach(write -> write.lineage().log().forget(write));
+      settled.entries().forEach(write -> write.lineage().forget(write));
       if (!settled.entries().isEmpty()) {
         isHurried.set(false);
       }
@@ -311,11 +344,11 @@ public final class StoreLog {
   }
 
   /** Completes with a failure, if there is any. */
-  static CompletableFuture<IoStatus> syncAll(Collection<LineageStore> lineages) {
+  static CompletableFuture<IoStatus> syncAll(Collection<LineageLog> lineages) {
     CompletableFuture<IoStatus> all = CompletableFuture.completedFuture(IoStatus.OK);
-    for (LineageStore lineage : lineages) {
+    for (LineageLog lineage : lineages) {
       CompletableFuture<IoStatus> synced = new CompletableFuture<>();
-      lineage.log().sync(synced::complete);
+      lineage.sync(synced::complete);
       all = all.thenCombine(synced, (before, its) -> before == IoStatus.OK ? its : before);
     }
     return all;
@@ -350,7 +383,7 @@ public final class StoreLog {
 
   /** Drops all records, once the store has synced everything for the last time. */
   void lowerFormat() throws IOException {
-    if (isFormatRaised && !isDamaged && store.isHealthy() && saveMarks()) {
+    if (isFormatRaised && !isDamaged && status.isHealthy() && saveMarks()) {
       setFormat(false);
       emptyFile();
     }
@@ -359,25 +392,23 @@ public final class StoreLog {
   private final class Accesses implements WriteLog.Owner {
     @Override
     public void callOnLoop(Runnable call, Runnable otherwise) {
-      store.inline().callOnLoop(path, call, otherwise);
+      inline.callOnLoop(path, call, otherwise);
     }
 
     @Override
     public void wrote(long nanos) {
-      store.syncer().count(nanos);
+      syncer.count(nanos);
       stalls.logWrote(nanos);
       periodic.wake();
       WriteLog<LoggedWrite> open = log;
-      if (open != null
-          && open.usedBytes() > options.logBytes() / 2
-          && isHurried.compareAndSet(false, true)) {
+      if (open != null && open.usedBytes() > logBytes / 2 && isHurried.compareAndSet(false, true)) {
         thread.execute(StoreLog.this::checkpoint);
       }
     }
 
     @Override
     public void failed(Throwable failure) {
-      store.syncer().failed(failure);
+      syncer.failed(failure);
     }
   }
 }

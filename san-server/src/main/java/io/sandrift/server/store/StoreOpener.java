@@ -295,7 +295,8 @@ public final class StoreOpener {
       throws StoreException {
     Map<SlotPool, BitSet> used = new HashMap<>();
     store
-        .slotPools()
+        .pools()
+        .all()
         .forEach(pool -> used.put(pool, index.summary().slots(pool.slotBytes()).toBitSet()));
     Map<String, Long> lengths = new HashMap<>();
     used.forEach(

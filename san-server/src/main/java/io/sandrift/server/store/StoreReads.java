@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreReads {
 
-  private final ExtentStore store;
+  private final Dispatch dispatch;
+  private final DiskGauges gauges;
+  private final SyncStatus syncStatus;
   private final VolumeId id;
   private final UnitIo io;
   private final PartitionHeat heat;
@@ -26,20 +28,23 @@ final class StoreReads {
   /** Tells sequential reads, which gain by the kernel's readahead. Only a hint. */
   private long lastUnit = -1;
 
-  StoreReads(ExtentStore store, VolumeId id, UnitIo io, PartitionHeat heat) {
+  StoreReads(
+      UnitIo io, PartitionHeat heat, Dispatch dispatch, DiskGauges gauges, SyncStatus syncStatus) {
     this.heat = heat;
-    this.store = store;
-    this.id = id;
+    this.dispatch = dispatch;
+    this.gauges = gauges;
+    this.syncStatus = syncStatus;
+    this.id = io.records().id();
     this.io = io;
   }
 
   void read(BlockRequest request) {
-    if (store.directReads().wantsNext() && suitsDirectRead(request)) {
-      store.directReads().read(id, new Waiting(request, false));
-    } else if (store.dispatcher().isInline()) {
-      store.inline().attempt(id, () -> attempt(request), status -> attempted(request, status));
+    if (dispatch.directReads().wantsNext() && suitsDirectRead(request)) {
+      dispatch.directReads().read(id, new Waiting(request, false));
+    } else if (dispatch.dispatcher().isInline()) {
+      dispatch.inline().attempt(id, () -> attempt(request), status -> attempted(request, status));
     } else {
-      store.misses().readAlone(new Waiting(request, false));
+      dispatch.misses().readAlone(new Waiting(request, false));
     }
   }
 
@@ -49,9 +54,9 @@ final class StoreReads {
     return isScattered
         && request.length() <= AioQueue.MAX_BYTES
         && (request.offset() | request.length()) % BlockMasks.BYTES == 0
-        && store.misses().isDiskQuick()
-        && store.dispatcher().isInline()
-        && store.isCacheTrusted()
+        && dispatch.misses().isDiskQuick()
+        && dispatch.dispatcher().isInline()
+        && syncStatus.isCacheTrusted()
         && !io.mayBeCompressed(request.unit());
   }
 
@@ -59,22 +64,22 @@ final class StoreReads {
    * Asks the dispatcher again, since the reads that were queued before this one may have been slow.
    */
   private @Nullable IoStatus attempt(BlockRequest request) {
-    return store.dispatcher().isInline() ? readAtOnce(store.dispatcher(), request) : null;
+    return dispatch.dispatcher().isInline() ? readAtOnce(dispatch.dispatcher(), request) : null;
   }
 
   private void attempted(BlockRequest request, @Nullable IoStatus status) {
-    if (store.dispatcher().expectsMisses()) {
-      store.directReads().tried(status != null);
+    if (dispatch.dispatcher().expectsMisses()) {
+      dispatch.directReads().tried(status != null);
     }
     if (status != null) {
       request.end(status);
     } else {
-      store.misses().read(id, new Waiting(request, true));
+      dispatch.misses().read(id, new Waiting(request, true));
     }
   }
 
   private @Nullable IoStatus readAtOnce(IoDispatcher dispatcher, BlockRequest request) {
-    return io.readAtOnce(dispatcher, request, LineageStore.data(request));
+    return io.readAtOnce(dispatcher, request, UnitIo.data(request));
   }
 
   private boolean isMapCached(BlockRequest request) {
@@ -89,7 +94,7 @@ final class StoreReads {
     Waiting(BlockRequest request, boolean wasTried) {
       this.request = request;
       this.wasTried = wasTried;
-      store.waits().miss.begin();
+      gauges.waits().miss.begin();
     }
 
     @Override
@@ -105,7 +110,7 @@ final class StoreReads {
 
     @Override
     public boolean readWaiting() {
-      IoDispatcher dispatcher = store.dispatcher();
+      IoDispatcher dispatcher = dispatch.dispatcher();
       boolean asksCache = !wasTried && dispatcher.asksFirst();
       if (asksCache && endWith(() -> readAtOnce(dispatcher, request))) {
         return false;
@@ -114,10 +119,7 @@ final class StoreReads {
       endWith(
           () ->
               io.read(
-                  dispatcher,
-                  request,
-                  LineageStore.data(request),
-                  hasMissed && isMapCached(request)));
+                  dispatcher, request, UnitIo.data(request), hasMissed && isMapCached(request)));
       return true;
     }
 
@@ -128,8 +130,8 @@ final class StoreReads {
 
     @Override
     public void readThroughCache() {
-      store.directReads().failed();
-      store.misses().readAlone(this);
+      dispatch.directReads().failed();
+      dispatch.misses().readAlone(this);
     }
 
     private void hasRead(@Nullable ByteBuffer blocks) {
@@ -139,8 +141,8 @@ final class StoreReads {
       }
       endWith(
           () -> {
-            LineageStore.data(request).put(blocks.clear());
-            store.failures().succeeded();
+            UnitIo.data(request).put(blocks.clear());
+            gauges.failures().succeeded();
             return IoStatus.OK;
           });
     }
@@ -153,8 +155,8 @@ final class StoreReads {
     private boolean endWith(Supplier<@Nullable IoStatus> work) {
       IoStatus status = InlineIo.guarded(id, work);
       if (status != null) {
-        store.waits().miss.end();
-        store.meter().read(request.length());
+        gauges.waits().miss.end();
+        gauges.meter().read(request.length());
         heat.read(request);
         try {
           request.end(status);

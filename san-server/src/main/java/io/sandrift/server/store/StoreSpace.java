@@ -44,7 +44,8 @@ final class StoreSpace {
   private volatile long bytesWithoutSlots;
   private final FileLayer layer;
   private final Path directory;
-  private final StoreOptions options;
+  private final long capacityBytes;
+  private final long reserveBytes;
   private final DiskSpace disk;
   private final List<SlotPool> pools = new CopyOnWriteArrayList<>();
   private final AtomicLong usedBytes = new AtomicLong();
@@ -64,12 +65,21 @@ final class StoreSpace {
   /** When a write was last refused; at first, long ago. */
   private volatile long refusedNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
-  StoreSpace(FileLayer layer, Path directory, StoreOptions options, SuperblockFile superblock) {
+  /**
+   * @param capacityBytes 0 for as many as fit in the file system
+   */
+  StoreSpace(
+      FileLayer layer,
+      Path directory,
+      long capacityBytes,
+      long reserveBytes,
+      SuperblockFile superblock) {
     this.superblock = superblock;
     this.layer = layer;
     this.directory = directory;
-    this.options = options;
-    this.disk = new DiskSpace(layer, directory, options.reserveBytes(), System.nanoTime());
+    this.capacityBytes = capacityBytes;
+    this.reserveBytes = reserveBytes;
+    this.disk = new DiskSpace(layer, directory, reserveBytes, System.nanoTime());
   }
 
   DiskSpace disk() {
@@ -96,14 +106,39 @@ final class StoreSpace {
   StoreUsage usage() throws IOException {
     long used = usedBytes.get();
     long reclaiming = pools.stream().mapToLong(SlotPool::freedDataBytes).sum();
-    long capacity = options.capacityBytes();
+    long capacity = capacityBytes;
     if (capacity == 0) {
-      capacity =
-          used + reclaiming + Math.max(0, layer.usableBytes(directory) - options.reserveBytes());
+      capacity = used + reclaiming + Math.max(0, bytesBeyondReserve());
     }
     StoreUsage limited = limitedBySlots(new StoreUsage(capacity, used, reclaiming));
     bytesWithoutSlots = capacity - limited.capacity();
     return limited;
+  }
+
+  /** As {@link #usage}, but with no more capacity than the disk has, whatever was set. */
+  StoreUsage usageOnDisk() throws IOException {
+    StoreUsage usage = usage();
+    if (capacityBytes == 0) {
+      return usage;
+    }
+    long free = Math.max(0, bytesBeyondReserve());
+    return new StoreUsage(
+        Math.min(usage.capacity(), usage.allocated() + usage.reclaiming() + free),
+        usage.allocated(),
+        usage.reclaiming());
+  }
+
+  /** The file system's free space less the reserve, which may be negative. Asks the disk. */
+  long bytesBeyondReserve() throws IOException {
+    return layer.usableBytes(directory) - reserveBytes;
+  }
+
+  boolean hasAmpleSpace() {
+    try {
+      return usageOnDisk().hasAmpleSpace();
+    } catch (IOException e) {
+      return false; // a disk that can't tell its free space counts as full
+    }
   }
 
   long bytesWithoutSlots() {
@@ -250,13 +285,13 @@ final class StoreSpace {
 
   /** Freed slots count only where they don't become holes: there the files would grow past them. */
   private boolean isBelowCapacity(int moreBytes) {
-    if (options.capacityBytes() == 0 || isEstimated || isUnlimited) {
+    if (capacityBytes == 0 || isEstimated || isUnlimited) {
       return true;
     }
     long used = usedBytes.get();
     for (SlotPool pool : pools) {
       used += pool.hasHoles() ? 0 : pool.freedBytes();
     }
-    return used + moreBytes <= options.capacityBytes();
+    return used + moreBytes <= capacityBytes;
   }
 }

@@ -67,6 +67,10 @@ final class Syncer implements AutoCloseable {
   /** How long after a flush its sync of the log is recorded. The flushes meanwhile share that. */
   private static final long RECORD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** What a flush of one volume has to look at. */
+  record Volume(
+      UnsyncedFiles dirty, FlushGenerations generations, SlotPool mainExtents, SlotPool grains) {}
+
   private record DataFile(SlotPool slots, int number, boolean isOfSums) {}
 
   private interface Sync {
@@ -79,7 +83,7 @@ final class Syncer implements AutoCloseable {
 
   private record FileSync(DataFile file, Sync sync) {}
 
-  private record Flush(LineageStore volume, boolean withSums, IoCompletion completion) {}
+  private record Flush(Volume volume, boolean withSums, IoCompletion completion) {}
 
   private final ExtentIndex index;
   private final DiskWaits.Wait waits;
@@ -170,11 +174,11 @@ final class Syncer implements AutoCloseable {
    *
    * @param withSums whether that includes the checksums of logged writes
    */
-  void flush(LineageStore volume, boolean withSums, IoCompletion completion) {
+  void flush(Volume volume, boolean withSums, IoCompletion completion) {
     // Another flush may have taken the marks of a write, and not its generation.
     boolean isDurable =
         inherited.isEmpty()
-            && !volume.records().generations().hasPending()
+            && !volume.generations().hasPending()
             && !(withSums && volume.dirty().hasChecksums())
             && volume.dirty().isDurable();
     if (isClosed) {
@@ -255,7 +259,7 @@ final class Syncer implements AutoCloseable {
   /** Returns the result of each flush. */
   private List<IoStatus> serve(List<Flush> batch) {
     long began = System.nanoTime();
-    Set<LineageStore> mapped = new HashSet<>();
+    Set<Volume> mapped = new HashSet<>();
     IoStatus status;
     syncingSince = began;
     try {
@@ -285,27 +289,25 @@ final class Syncer implements AutoCloseable {
    *
    * @param mapped takes in the volumes whose maps have changed; NO_SPACE is for them alone
    */
-  private IoStatus sync(List<Flush> batch, Set<LineageStore> mapped) {
+  private IoStatus sync(List<Flush> batch, Set<Volume> mapped) {
     Map<SlotPool, Written> files = new HashMap<>();
     Map<SlotPool, Written> sums = new HashMap<>();
     long foreignBytes = 0;
     Map<FlushGenerations, Long> ended = new HashMap<>();
     for (Flush flush : batch) {
-      UnitRecords records = flush.volume.records();
+      Volume volume = flush.volume;
       // Before the marks are taken, so that they stand for all of its writes.
-      long generation = records.generations().end();
-      ended.put(records.generations(), generation);
-      files.merge(records.slots().mainExtents(), flush.volume.dirty().takeFiles(), Written::and);
-      files.merge(records.slots().grains(), flush.volume.dirty().takeGrainFiles(), Written::and);
+      long generation = volume.generations().end();
+      ended.put(volume.generations(), generation);
+      files.merge(volume.mainExtents(), volume.dirty().takeFiles(), Written::and);
+      files.merge(volume.grains(), volume.dirty().takeGrainFiles(), Written::and);
       if (flush.withSums || generation != FlushGenerations.NONE) {
-        sums.merge(
-            records.slots().mainExtents(), flush.volume.dirty().takeChecksums(), Written::and);
-        sums.merge(
-            records.slots().grains(), flush.volume.dirty().takeGrainChecksums(), Written::and);
+        sums.merge(volume.mainExtents(), volume.dirty().takeChecksums(), Written::and);
+        sums.merge(volume.grains(), volume.dirty().takeGrainChecksums(), Written::and);
       }
-      foreignBytes = flush.volume.dirty().bytesOfStore();
-      if (flush.volume.dirty().takeMap() || generation != FlushGenerations.NONE) {
-        mapped.add(flush.volume);
+      foreignBytes = volume.dirty().bytesOfStore();
+      if (volume.dirty().takeMap() || generation != FlushGenerations.NONE) {
+        mapped.add(volume);
       }
     }
     try {

@@ -60,18 +60,18 @@ final class UnitIo {
 
   private final VolumeId id;
   private final UnitRecords records;
-  private final LayerJournal layers;
+
   private final DiskFailureDetector failures;
   private final UnitLocks locks;
   private final Paths usual;
   private final Paths logged;
   private volatile boolean isRetired;
 
-  UnitIo(VolumeId id, UnitRecords records, LayerJournal layers, DiskFailureDetector failures) {
-    this.id = id;
+  UnitIo(UnitRecords records, DiskFailureDetector failures) {
+    this.id = records.id();
     this.records = records;
     this.locks = records.locks();
-    this.layers = layers;
+
     this.failures = failures;
     this.usual = new Paths(records, records.slots());
     this.logged = new Paths(records, records.slots().logged());
@@ -80,6 +80,15 @@ final class UnitIo {
   /** A replay can't tell the checksum of a block of which it has only a part. */
   private Paths paths(boolean isLogged, int offset, int length) {
     return isLogged && (offset | length) % BlockMasks.BYTES == 0 ? logged : usual;
+  }
+
+  UnitRecords records() {
+    return records;
+  }
+
+  /** The bytes that a request reads or writes. */
+  static ByteBuffer data(BlockRequest request) {
+    return request.buffer().nioBuffer(request.index(), request.length());
   }
 
   UnitLocks locks() {
@@ -94,6 +103,10 @@ final class UnitIo {
 
   boolean isRetired() {
     return isRetired;
+  }
+
+  IoStatus unlessRetired(IoStatus status) {
+    return isRetired ? IoStatus.UNAVAILABLE : status;
   }
 
   /** Whether a read needs no lookup in the index, unless a map is evicted before it. */
@@ -379,7 +392,7 @@ final class UnitIo {
       ResolvedUnit known =
           isPlain ? records.resolvePlain(mainExtent, view) : records.known(unit, view);
       map = known == null ? null : known.forWrites(view);
-      if (map == null || !layers.isFormatRaised()) {
+      if (map == null || !records.hasJournal()) {
         return null;
       }
     }

@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.cache.StoreCache;
+import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
 import io.sandrift.server.store.index.FramesRecord;
 import io.sandrift.server.store.index.LayerIndex;
@@ -13,11 +15,13 @@ import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -27,9 +31,19 @@ import org.rocksdb.RocksDBException;
  * whether it has layer records; the layer records are read on demand. Safe for all threads. Callers
  * hold the stripe unit's lock, exclusively if they change it.
  */
-final class UnitRecords {
+final class UnitRecords implements SpaceCounter.Volume {
 
-  private final ExtentStore store;
+  /** What the records of all volumes of a store use. */
+  record Shared(
+      ExtentIndex index,
+      StoreCache cache,
+      LayerJournal journal,
+      Syncer syncer,
+      ChecksumMarkClearer clearer) {}
+
+  private final ExtentIndex extents;
+  private final LayerJournal journal;
+  private final ChecksumMarkClearer clearer;
   private final VolumeSummary summary;
   private final VolumeSlots slots;
   private final LayerIndex index;
@@ -56,22 +70,64 @@ final class UnitRecords {
   /**
    * @param synced the last flush generation that was synced
    */
-  UnitRecords(ExtentStore store, VolumeSummary summary, long synced) {
-    this.store = store;
+  UnitRecords(
+      VolumeSummary summary, long synced, VolumeSlots slots, UnitLocks locks, Shared shared) {
+    this.extents = shared.index;
+    this.journal = shared.journal;
+    this.clearer = shared.clearer;
     this.summary = summary;
-    this.slots = new VolumeSlots(store, summary);
-    this.index = store.index().layersOf(summary);
-    this.mainExtents = new UnitMap(store.cache(), summary.units()::get, this::readMainExtents);
-    this.layered = new LayeredUnits(store.cache(), summary, index);
-    this.locks = store.nextLocks();
+    this.slots = slots;
+    this.index = extents.layersOf(summary);
+    this.mainExtents = new UnitMap(shared.cache, summary.units()::get, this::readMainExtents);
+    this.layered = new LayeredUnits(shared.cache, summary, index);
+    this.locks = locks;
     this.generations = new FlushGenerations(index, synced, summary.totals().generation());
-    this.cache = new ResolvedCache(store.cache());
+    this.cache = new ResolvedCache(shared.cache);
     this.merges = new PendingMerges(slots);
-    this.seal = new SnapshotSeal(index, store.syncer());
+    this.seal = new SnapshotSeal(index, shared.syncer);
   }
 
   private void readMainExtents(long first, long end, UnitMap.Sink sink) throws RocksDBException {
-    store.index().readExtents(summary.id(), first, end, sink);
+    extents.readExtents(summary.id(), first, end, sink);
+  }
+
+  @Override
+  public VolumeId id() {
+    return summary.id();
+  }
+
+  @Override
+  public VolumeSpace space() {
+    return slots.space();
+  }
+
+  /** Needs no lock: a slot that is freed or taken meanwhile is counted by that. */
+  @Override
+  public void countSlots(BooleanSupplier shouldContinue) throws RocksDBException {
+    BitSet mainSlots = new BitSet();
+    BitSet grainSlots = new BitSet();
+    scanMainExtents((unit, mainExtent) -> mainSlots.set((int) mainExtent));
+    index.scan(
+        0,
+        Long.MAX_VALUE,
+        unit ->
+            new UnitLayers(grains(), unit.decode(grains())).ownSlots().forEach(grainSlots::set));
+    mainSlots.stream()
+        .takeWhile(slot -> shouldContinue.getAsBoolean())
+        .forEach(slot -> slots.count(slots.mainExtents(), slot));
+    grainSlots.stream()
+        .takeWhile(slot -> shouldContinue.getAsBoolean())
+        .forEach(slot -> slots.count(slots.grains(), slot));
+  }
+
+  /** Reads the main extents of all units from the index. Needs no lock. */
+  void scanMainExtents(UnitMap.Sink sink) throws RocksDBException {
+    readMainExtents(0, Long.MAX_VALUE, sink);
+  }
+
+  /** Whether {@link #change} needn't wait for the journal to begin. */
+  boolean hasJournal() {
+    return journal.isFormatRaised();
   }
 
   /** Runs a pass over many units on this thread, and keeps none of the pages that it loads. */
@@ -221,7 +277,7 @@ final class UnitRecords {
   /** Makes a unit that had nothing a plain one. */
   void addMainExtent(long unit, long mainExtent) throws RocksDBException {
     locks.assertExclusive(unit);
-    store.index().put(summary.id(), unit, mainExtent);
+    extents.put(summary.id(), unit, mainExtent);
     mainExtents.put(unit, mainExtent);
     // A unit that has lost its last record is plain once its page is loaded again.
     cache.forget(unit);
@@ -240,8 +296,7 @@ final class UnitRecords {
     FramesRecord oldFrames = slots.compressed().recordOf(old);
     // First, since no flush may succeed while a failed entry could still turn up in the index.
     slots.dirty().markMap();
-    store
-        .index()
+    extents
         .writer()
         .write(
             summary,
@@ -277,17 +332,17 @@ final class UnitRecords {
       @Nullable ResolvedUnit writer)
       throws IOException, RocksDBException {
     locks.assertExclusive(unit);
-    store.layers().raiseFormat();
+    journal.raiseFormat();
     long synced = generations.synced();
     boolean onlyGrows = writer != null && newMainExtent == UnitMap.NONE && released.isEmpty();
     if (onlyGrows && layers.size() == 1 && layers.get(0).needsRecord(synced) && isAllocated(unit)) {
-      store.index().writer().defer(summary, unit, layers.get(0));
+      extents.writer().defer(summary, unit, layers.get(0));
     } else {
       index.write(unit, layers, newMainExtent, released, synced);
     }
     layered.changed(unit, layers);
     slots.dirty().markMap();
-    store.clearer().wake();
+    clearer.wake();
     if (newMainExtent != UnitMap.NONE) {
       mainExtents.put(unit, newMainExtent);
     }
@@ -315,8 +370,7 @@ final class UnitRecords {
     long mainExtent = mainExtent(unit);
     UnitLayers layers = new UnitLayers(grains(), recorded(unit));
     FramesRecord frames = slots.compressed().recordOf(mainExtent);
-    store
-        .index()
+    extents
         .writer()
         .write(
             summary,
@@ -347,13 +401,7 @@ final class UnitRecords {
     }
     generations.retire();
     Retired owned = new Retired(new BitSet(), new BitSet());
-    store
-        .index()
-        .readExtents(
-            summary.id(),
-            0,
-            Long.MAX_VALUE,
-            (unit, mainExtent) -> owned.mainExtents.set((int) mainExtent));
+    scanMainExtents((unit, mainExtent) -> owned.mainExtents.set((int) mainExtent));
     index.scan(
         0,
         Long.MAX_VALUE,
@@ -361,10 +409,7 @@ final class UnitRecords {
           cache.forget(records.unit());
           new UnitLayers(grains(), records.decode(grains())).ownSlots().forEach(owned.grains::set);
         });
-    store
-        .index()
-        .writer()
-        .write(batch -> batch.deleteVolume(summary, owned.mainExtents, owned.grains));
+    extents.writer().write(batch -> batch.deleteVolume(summary, owned.mainExtents, owned.grains));
     retired = owned;
   }
 

@@ -1,15 +1,18 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.compression.Scratch;
 import io.sandrift.server.store.compression.UnitFrames;
 import io.sandrift.server.store.file.StoreFeature;
+import io.sandrift.server.store.file.SuperblockFile;
 import io.sandrift.server.store.index.FramesRecord;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.Patch;
 import io.sandrift.volume.catalog.CompressionMode;
+import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -19,6 +22,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
@@ -125,20 +130,31 @@ final class UnitRewriter {
     }
   }
 
-  private final ExtentStore store;
+  private final SuperblockFile superblock;
+  private final BooleanSupplier isSpaceScarce;
   private final UnitRecords records;
   private final VolumeSlots slots;
   private final CompressedSlots compressed;
   private final UnitIo io;
   private final LineageLog log;
 
-  UnitRewriter(ExtentStore store, UnitRecords records, UnitIo io, LineageLog log) {
-    this.store = store;
-    this.records = records;
+  UnitRewriter(
+      UnitIo io, LineageLog log, SuperblockFile superblock, BooleanSupplier isSpaceScarce) {
+    this.superblock = superblock;
+    this.isSpaceScarce = isSpaceScarce;
+    this.records = io.records();
     this.slots = records.slots();
     this.compressed = slots.compressed();
     this.io = io;
     this.log = log;
+  }
+
+  VolumeId id() {
+    return records.id();
+  }
+
+  UnitIo io() {
+    return io;
   }
 
   // ---- Changes of units that may be compressed. Each must be safe to repeat.
@@ -174,7 +190,7 @@ final class UnitRewriter {
    * Pays back what merges or resyncs have borrowed, if the disk needs it. Their units aren't cold.
    */
   void compressIfSpaceIsScarce(Set<Long> units) {
-    if (!units.isEmpty() && store.compression().isSpaceScarce()) {
+    if (!units.isEmpty() && isSpaceScarce.getAsBoolean()) {
       repay(units);
     }
   }
@@ -232,7 +248,7 @@ final class UnitRewriter {
         compressed.awaitRelease(rewrite.from);
         return IoStatus.OK;
       }
-      status = status == IoStatus.OK ? sync(store.waits().writeBehindSync) : status;
+      status = status == IoStatus.OK ? sync(log::syncForWrite) : status;
       return status == IoStatus.OK ? rewrite.switchSlots() : status;
     } finally {
       rewrite.end();
@@ -289,7 +305,7 @@ final class UnitRewriter {
     try {
       boolean isDone = rewrites.stream().allMatch(each -> writeFrames(each) == IoStatus.OK);
       List<Rewrite> written = rewrites.stream().filter(each -> each.frames != null).toList();
-      if (!written.isEmpty() && sync(DiskWaits.Wait.UNCOUNTED) != IoStatus.OK) {
+      if (!written.isEmpty() && sync(log::sync) != IoStatus.OK) {
         return false;
       }
       for (Rewrite each : written) {
@@ -331,7 +347,7 @@ final class UnitRewriter {
       if (!UnitFrames.decodesTo(plain, stored.bytes(), encoded.frames())) {
         throw new IllegalStateException("unit " + rewrite.unit + " doesn't decode to its data");
       }
-      store.superblock().require(StoreFeature.COMPRESSION);
+      superblock.require(StoreFeature.COMPRESSION);
       rewrite.to = slots.takeMainExtent(SpaceClaim.REPAYMENT);
       slots.fill(rewrite.to, 0, stored.bytes().limit(storedBytes), null);
       rewrite.expect(stored.bytes().limit(storedBytes));
@@ -348,10 +364,10 @@ final class UnitRewriter {
   }
 
   /** Shares its syncs with all other flushes of the disk. */
-  private IoStatus sync(DiskWaits.Wait waits) {
+  private IoStatus sync(Consumer<IoCompletion> syncing) {
     CompletableFuture<IoStatus> synced = new CompletableFuture<>();
     slots.dirty().markMap(); // so that the whole file is synced, and its new length noted
-    log.sync(waits.until(synced::complete));
+    syncing.accept(synced::complete);
     return synced.join();
   }
 }

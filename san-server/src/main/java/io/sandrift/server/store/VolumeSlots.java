@@ -38,7 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class VolumeSlots {
 
-  private final ExtentStore store;
+  private final StoreSpace storeSpace;
+  private final ChecksumSyncer checksums;
+  private final Runnable onFreed;
   private final SlotPool mainExtents;
   private final SlotPool grains;
   private final UnsyncedFiles dirty;
@@ -47,19 +49,34 @@ final class VolumeSlots {
   private final SlotAges ages;
   private final boolean isLogged;
 
-  VolumeSlots(ExtentStore store, VolumeSummary volume) {
-    this.store = store;
-    this.mainExtents = store.slotPool(volume.unitBytes());
-    this.grains = store.slotPool(BlockMasks.GRAIN_BYTES);
-    this.dirty = new UnsyncedFiles(store.unflushedBytes());
-    this.space = new VolumeSpace(store.space(), volume.totals().bytes());
-    this.compressed = new CompressedSlots(store, volume);
-    this.ages = store.compression().ages(volume.unitBytes());
+  /**
+   * @param onFreed called after a slot has returned to its pool
+   */
+  VolumeSlots(
+      VolumeSummary volume,
+      SlotPools pools,
+      StoreSpace storeSpace,
+      UnsyncedFiles dirty,
+      CompressedSlots compressed,
+      SlotAges ages,
+      ChecksumSyncer checksums,
+      Runnable onFreed) {
+    this.storeSpace = storeSpace;
+    this.checksums = checksums;
+    this.onFreed = onFreed;
+    this.mainExtents = pools.of(volume.unitBytes());
+    this.grains = pools.of(BlockMasks.GRAIN_BYTES);
+    this.dirty = dirty;
+    this.space = new VolumeSpace(storeSpace, volume.totals().bytes());
+    this.compressed = compressed;
+    this.ages = ages;
     this.isLogged = false;
   }
 
   private VolumeSlots(VolumeSlots same) {
-    this.store = same.store;
+    this.storeSpace = same.storeSpace;
+    this.checksums = same.checksums;
+    this.onFreed = same.onFreed;
     this.mainExtents = same.mainExtents;
     this.grains = same.grains;
     this.dirty = same.dirty;
@@ -129,7 +146,7 @@ final class VolumeSlots {
 
   /** For a rewrite, which {@linkplain #fill fills} it. */
   long takeMainExtent(SpaceClaim claim) throws IoStatusException {
-    return own(mainExtents, store.space().takeSlot(mainExtents, claim));
+    return own(mainExtents, storeSpace.takeSlot(mainExtents, claim));
   }
 
   int takeGrain() throws IoStatusException {
@@ -137,7 +154,7 @@ final class VolumeSlots {
   }
 
   private long take(SlotPool pool) throws IoStatusException {
-    return own(pool, store.space().takeSlot(pool, System.nanoTime()));
+    return own(pool, storeSpace.takeSlot(pool, System.nanoTime()));
   }
 
   private long own(SlotPool pool, long slot) throws IoStatusException {
@@ -151,7 +168,7 @@ final class VolumeSlots {
 
   /** Notes that a write has found no space, in the files or in the index. */
   void noteRefusal() {
-    store.space().noteRefusal();
+    storeSpace.noteRefusal();
   }
 
   /** To be called when the index doesn't name the slot any more, or never did. */
@@ -169,7 +186,8 @@ final class VolumeSlots {
     int bytes = pool.writtenBytes(slot);
     space.add(-pool.slotBytes(), -bytes);
     pool.addFreedData(bytes);
-    store.freeSlot(pool, slot);
+    pool.free(slot);
+    onFreed.run();
   }
 
   /** For a volume that was deleted. */
@@ -395,7 +413,7 @@ final class VolumeSlots {
       return;
     }
     beginChange(mainExtent, to);
-    if (!store.space().hasHalfTheReserve()) {
+    if (!storeSpace.hasHalfTheReserve()) {
       requireSpace(mainExtent, to, run.offset(), run.length(), System.nanoTime());
     }
     ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer(run.length());
@@ -459,9 +477,8 @@ final class VolumeSlots {
 
   private void requireSpace(long mainExtent, int slot, int offset, int length, long now)
       throws IOException {
-    if (!store
-        .space()
-        .mayWrite(pool(slot), number(mainExtent, slot), within(slot, offset), length, now)) {
+    if (!storeSpace.mayWrite(
+        pool(slot), number(mainExtent, slot), within(slot, offset), length, now)) {
       throw new IoStatusException(IoStatus.NO_SPACE);
     }
   }
@@ -486,7 +503,7 @@ final class VolumeSlots {
       ages.wrote(mainExtent);
     }
     if (!isLogged) {
-      store.checksumSyncer().wrote();
+      checksums.wrote();
     }
   }
 

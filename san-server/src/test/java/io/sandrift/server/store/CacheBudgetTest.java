@@ -108,8 +108,9 @@ class CacheBudgetTest {
 
     evictAll();
 
-    assertThat(io().readAtOnce(store.dispatcher(), write, ByteBuffer.allocate(BLOCK))).isNull();
-    assertThat(io().writeAtOnce(store.dispatcher(), write, LineageStore.data(write), null))
+    assertThat(io().readAtOnce(store.dispatch().dispatcher(), write, ByteBuffer.allocate(BLOCK)))
+        .isNull();
+    assertThat(io().writeAtOnce(store.dispatch().dispatcher(), write, UnitIo.data(write), null))
         .isNull();
     assertThat(disk(lineage.view(0)).read(0, 0, BLOCK)).isEqualTo(filled(BLOCK, 2));
     assertThat(disk(lineage.view(1)).read(0, 0, BLOCK)).isEqualTo(filled(BLOCK, 1));
@@ -121,7 +122,8 @@ class CacheBudgetTest {
     BlockRequest write = write(BLOCK);
     beforeWrite = this::evictAll;
 
-    IoStatus status = io().writeAtOnce(store.dispatcher(), write, LineageStore.data(write), null);
+    IoStatus status =
+        io().writeAtOnce(store.dispatch().dispatcher(), write, UnitIo.data(write), null);
 
     assertThat(status).isEqualTo(IoStatus.OK);
     assertThat(volume.records().knownMainExtent(0)).isEqualTo(UnitMap.UNKNOWN);
@@ -176,7 +178,7 @@ class CacheBudgetTest {
   }
 
   private UnitIo io() {
-    return new UnitIo(CrashingStore.ID, volume.records(), store.layers(), store.failures());
+    return volume.io();
   }
 
   private Disk disk(View view) {

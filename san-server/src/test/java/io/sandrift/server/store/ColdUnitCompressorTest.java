@@ -88,7 +88,7 @@ class ColdUnitCompressorTest {
     store.corrupt(BLOCK + 12);
     policy = Policy.DECOMPRESS;
     ColdUnitCompressor compressor =
-        new ColdUnitCompressor(store.disk.store, Duration.ofDays(7), any -> policy);
+        store.disk.store.compression().newCompressor(Duration.ofDays(7), any -> policy);
     compressor.poll();
     compressor.poll();
     assertThat(store.savings().plainBytes()).isEqualTo(UNIT);
@@ -111,7 +111,12 @@ class ColdUnitCompressorTest {
     store.disk.files.setSyncFails(false);
     store.disk.open();
 
-    new ColdUnitCompressor(store.disk.store, Duration.ofDays(7), any -> Policy.DECOMPRESS).poll();
+    store
+        .disk
+        .store
+        .compression()
+        .newCompressor(Duration.ofDays(7), any -> Policy.DECOMPRESS)
+        .poll();
 
     assertThat(store.savings()).isEqualTo(before);
   }

@@ -255,7 +255,7 @@ final class CrashingStore implements AutoCloseable {
   LayerGarbageCollector collector(Runnable flush) {
     return new LayerGarbageCollector(
         volume.records(),
-        new UnitIo(ID, volume.records(), store.layers(), store.failures()),
+        volume.io(),
         volume.rewriter(),
         () -> {
           flush.run();

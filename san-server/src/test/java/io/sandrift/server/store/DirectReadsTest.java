@@ -206,7 +206,8 @@ class DirectReadsTest {
     miss();
     assertThat(wantedOf(1600)).isBetween(1500L, 1594L);
 
-    IntStream.range(0, CacheSampler.WINDOW).forEach(i -> store.directReads().tried(i % 5 == 0));
+    IntStream.range(0, CacheSampler.WINDOW)
+        .forEach(i -> store.dispatch().directReads().tried(i % 5 == 0));
 
     assertThat(wantedOf(160)).isZero();
   }
@@ -214,7 +215,10 @@ class DirectReadsTest {
   private long wantedOf(int reads) throws Exception {
     return loops
         .submit(
-            () -> IntStream.range(0, reads).filter(i -> store.directReads().wantsNext()).count())
+            () ->
+                IntStream.range(0, reads)
+                    .filter(i -> store.dispatch().directReads().wantsNext())
+                    .count())
         .get();
   }
 
@@ -223,7 +227,8 @@ class DirectReadsTest {
   }
 
   private void miss() {
-    IntStream.range(0, CacheSampler.WINDOW).forEach(i -> store.directReads().tried(false));
+    IntStream.range(0, CacheSampler.WINDOW)
+        .forEach(i -> store.dispatch().directReads().tried(false));
   }
 
   private CompletableFuture<byte[]> submit(int unit) throws Exception {
@@ -264,7 +269,7 @@ class DirectReadsTest {
   }
 
   private UnitIo io() {
-    return new UnitIo(volume.id(), volume.records(), store.layers(), store.failures());
+    return volume.io();
   }
 
   private Disk disk(View view) {

@@ -81,7 +81,7 @@ class HighSlotsTest {
     skipSlots(LARGEST, slots - 1);
     disk(LARGEST).write(0, 0, filled(BLOCK, 1));
     assertThat(fullness().freeBytes()).isZero();
-    assertThat(store.space().takeSlot(store.slotPool(LARGEST), System.nanoTime())).isEqualTo(-1);
+    assertThat(store.space().takeSlot(store.pools().of(LARGEST), System.nanoTime())).isEqualTo(-1);
   }
 
   /** As if other volumes had all slots below this one. Taking billions would cost minutes. */

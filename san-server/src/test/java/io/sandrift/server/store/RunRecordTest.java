@@ -61,7 +61,7 @@ class RunRecordTest {
     files.cutPower(new Random(1));
 
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
-      assertThat(store.hasLostPower()).isFalse();
+      assertThat(store.status().hasLostPower()).isFalse();
     }
   }
 

@@ -393,9 +393,14 @@ class StoreLogTest {
     LoggedWrite write = append(0, 2);
     // The store has the write, but its writer hasn't heard so yet.
     CompletableFuture<IoStatus> stored = new CompletableFuture<>();
-    store.volume.writeLogged(
-        Requests.write(0, 0, Unpooled.wrappedBuffer(filled(BLOCK, 2)), 0, BLOCK, stored::complete),
-        write);
+    store
+        .volume
+        .log()
+        .target()
+        .write(
+            Requests.write(
+                0, 0, Unpooled.wrappedBuffer(filled(BLOCK, 2)), 0, BLOCK, stored::complete),
+            write);
     await(stored);
 
     store.run(Operation.OR, View.PLAIN, 0, BLOCK, filled(BLOCK, 4));
