@@ -93,8 +93,8 @@ final class StoreStartBench {
         store.index().writer().write(batch -> enter(batch, volume, first));
       }
     }
-    makeFiles(store.slotPool(UNIT), mainSlots);
-    makeFiles(store.slotPool(BlockMasks.GRAIN_BYTES), grainSlots);
+    makeFiles(store.pools().of(UNIT), mainSlots);
+    makeFiles(store.pools().of(BlockMasks.GRAIN_BYTES), grainSlots);
   }
 
   private void enter(IndexBatch batch, VolumeSummary volume, int first) throws RocksDBException {

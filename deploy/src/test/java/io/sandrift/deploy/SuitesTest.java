@@ -33,7 +33,7 @@ class SuitesTest {
 
   @Test
   void aChangeOfTheStoreConcernsTheSuitesThatCutPowerButNotTheDashboard() throws Exception {
-    assertThat(concernedBy("san-server/src/main/java/io/sandrift/server/store/Syncer.java"))
+    assertThat(concernedBy("san-server/src/main/java/io/sandrift/server/store/sync/Syncer.java"))
         .contains("powercuts", "disks", "failures")
         .doesNotContain("dashboard");
   }

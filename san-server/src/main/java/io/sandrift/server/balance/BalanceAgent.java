@@ -17,7 +17,7 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.replication.protocol.PartitionId;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.DiskOrServer;

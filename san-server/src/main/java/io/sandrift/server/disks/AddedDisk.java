@@ -2,11 +2,11 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.store.DiskHangDetector;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.SystemFiles;
+import io.sandrift.server.store.health.DiskHangDetector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.server.store.DiskMeter;
+import io.sandrift.server.store.health.DiskMeter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.sandrift.server.disks;
 
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.history.HistoryPart;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

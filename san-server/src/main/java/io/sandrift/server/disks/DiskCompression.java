@@ -6,7 +6,7 @@ import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.CompressionEstimate;
-import io.sandrift.server.store.StoreCompression;
+import io.sandrift.server.store.rewrite.StoreCompression;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -57,8 +57,7 @@ public record DiskCompression(
     CompletableFuture<CompressionEstimate> all =
         CompletableFuture.completedFuture(CompressionEstimate.NONE);
     for (Disk disk : disks.working()) {
-      all =
-          all.thenCombine(disk.store().compression().estimate(lineage), CompressionEstimate::plus);
+      all = all.thenCombine(disk.store().estimateCompression(lineage), CompressionEstimate::plus);
     }
     return all;
   }

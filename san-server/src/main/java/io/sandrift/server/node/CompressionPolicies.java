@@ -1,6 +1,6 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.store.StoreCompression;
+import io.sandrift.server.store.rewrite.StoreCompression;
 import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;

@@ -24,7 +24,7 @@ import io.sandrift.server.net.OwnLink;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreActivity;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.io.IOException;

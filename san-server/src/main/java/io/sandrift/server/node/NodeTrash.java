@@ -11,7 +11,7 @@ import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;

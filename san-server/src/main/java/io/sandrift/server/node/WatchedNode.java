@@ -10,7 +10,7 @@ import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
 import io.sandrift.server.monitoring.diagnosis.ProfiledServer;
 import io.sandrift.server.net.zone.Zones;
-import io.sandrift.server.store.RequestLatencies;
+import io.sandrift.server.store.health.RequestLatencies;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;

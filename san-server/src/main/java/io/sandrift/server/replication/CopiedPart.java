@@ -3,8 +3,8 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.replication.protocol.Content;
-import io.sandrift.server.store.GrainHistory;
-import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.history.GrainHistory;
+import io.sandrift.server.store.history.HistoryPart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

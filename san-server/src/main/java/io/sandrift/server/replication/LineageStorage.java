@@ -7,9 +7,9 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageMetadata;
 import io.sandrift.server.replication.protocol.IdleSync;
-import io.sandrift.server.store.DiskHangDetector;
-import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.health.DiskHangDetector;
+import io.sandrift.server.store.health.DiskWaits;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.function.Consumer;
 

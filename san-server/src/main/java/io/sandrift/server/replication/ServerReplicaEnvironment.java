@@ -16,7 +16,7 @@ import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.ReplicaEnvironment;
-import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.history.HistoryPart;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionState;

@@ -5,6 +5,8 @@ import io.sandrift.server.store.compression.Scratch;
 import io.sandrift.server.store.compression.UnitFrames;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.unit.UnitRecords;
+import io.sandrift.server.store.unit.VolumeSlots;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +34,11 @@ public record CompressionEstimate(long savedBytes, long coldSavedBytes) {
   }
 
   /** Blocks. */
-  static CompressionEstimate of(UnitRewriter lineage) {
-    if (!lineage.canCompress()) {
+  static CompressionEstimate of(LineageStore lineage) {
+    if (!lineage.rewriter().canCompress()) {
       return NONE;
     }
-    UnitRecords records = lineage.io().records();
+    UnitRecords records = lineage.records();
     Random random = new Random(0);
     List<Long> sample = new ArrayList<>();
     int units = 0;

@@ -5,6 +5,7 @@ import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ChecksummedFileOpener;
+import io.sandrift.server.store.dispatch.Dispatch;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileSystemProbe;
@@ -13,12 +14,49 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.file.SuperblockFile;
 import io.sandrift.server.store.file.Threads;
+import io.sandrift.server.store.health.BackgroundThrottle;
+import io.sandrift.server.store.health.DiskBenchmark;
+import io.sandrift.server.store.health.DiskFailureDetector;
+import io.sandrift.server.store.health.DiskGauges;
+import io.sandrift.server.store.health.DiskHangDetector;
+import io.sandrift.server.store.health.DiskHealth;
+import io.sandrift.server.store.health.DiskMeter;
+import io.sandrift.server.store.health.DiskWaits;
+import io.sandrift.server.store.health.PartitionHeat;
+import io.sandrift.server.store.health.RequestLatencies;
+import io.sandrift.server.store.health.WriteProbe;
 import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
+import io.sandrift.server.store.index.LayerJournal;
+import io.sandrift.server.store.index.Lineages;
 import io.sandrift.server.store.index.VolumeSummary;
+import io.sandrift.server.store.logged.LogReplay;
+import io.sandrift.server.store.logged.StoreLog;
+import io.sandrift.server.store.logged.WriteCounts;
+import io.sandrift.server.store.logged.WritePath;
+import io.sandrift.server.store.request.StoreReads;
+import io.sandrift.server.store.request.StoreWrites;
+import io.sandrift.server.store.rewrite.ColdUnitCompressor;
+import io.sandrift.server.store.rewrite.StoreCompression;
 import io.sandrift.server.store.scrub.Scrubber;
+import io.sandrift.server.store.scrub.StoreDamage;
 import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.server.store.slot.SlotPools;
 import io.sandrift.server.store.slot.Writeback;
+import io.sandrift.server.store.space.SlotReclaimer;
+import io.sandrift.server.store.space.SpaceCounter;
+import io.sandrift.server.store.space.StoreSpace;
+import io.sandrift.server.store.space.StoreUsage;
+import io.sandrift.server.store.sync.ChecksumMarkClearer;
+import io.sandrift.server.store.sync.ChecksumSyncer;
+import io.sandrift.server.store.sync.SyncStatus;
+import io.sandrift.server.store.sync.Syncer;
+import io.sandrift.server.store.sync.UnsyncedFiles;
+import io.sandrift.server.store.unit.CompressedSlots;
+import io.sandrift.server.store.unit.UnitIo;
+import io.sandrift.server.store.unit.UnitLocks;
+import io.sandrift.server.store.unit.UnitRecords;
+import io.sandrift.server.store.unit.VolumeSlots;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,6 +70,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -361,6 +400,16 @@ public final class ExtentStore implements AutoCloseable {
 
   public StoreCompression compression() {
     return compression;
+  }
+
+  /** Reads a sample of a lineage's units, for a few seconds at most. Doesn't block. */
+  public CompletableFuture<CompressionEstimate> estimateCompression(VolumeId id) {
+    return find(id)
+        .map(
+            its ->
+                CompletableFuture.supplyAsync(
+                    () -> CompressionEstimate.of(its), compression.threads()))
+        .orElse(CompletableFuture.completedFuture(CompressionEstimate.NONE));
   }
 
   /** Takes no writes until it is started; it ends with the store. */

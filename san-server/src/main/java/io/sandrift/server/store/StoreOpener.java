@@ -14,6 +14,7 @@ import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
 import io.sandrift.server.store.index.IndexDatabase;
 import io.sandrift.server.store.index.VolumeSummary;
+import io.sandrift.server.store.logged.LogReplay;
 import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;

@@ -24,6 +24,24 @@
  * decompress, a few for copies between stores, and a few for I/O that a slow disk would make an
  * event loop wait for. The store knows neither SCSI nor ZooKeeper.
  *
+ * <p><b>Parts.</b> {@code ExtentStore} makes the parts of a disk, and {@code LineageStore} serves
+ * one lineage with them. Each part is a package, and imports only those in the rows below its own:
+ *
+ * <pre>
+ *   request, snapshot       hosts' reads and writes; passes over the snapshots
+ *   rewrite, history        compressing units; copying them between stores
+ *   scrub                   finding damage
+ *   unit                    one stripe unit, under its lock
+ *   logged                  logged writes, checkpoints and replay
+ *   space                   what fits, and the reuse of freed slots
+ *   sync                    flushes
+ *   dispatch, health        which thread does the I/O; how the disk is doing
+ *   index, compression, log the index; compressed slots; the write log's ring
+ *   slot                    slots in the extent files
+ *   checksum, layer         files with checksums; the logic of snapshot layers
+ *   file, cache             the directory; memory for maps
+ * </pre>
+ *
  * <p><b>Write paths.</b> {@code WritePath.choose} chooses the path of each write. {@code
  * DiskReplicaStorage} gives it the facts for a replica, and {@code LineageStore} those for a single
  * copy. The metric {@code sandrift_disk_writes_total} counts the choices; its label is the path

@@ -2,9 +2,9 @@ package io.sandrift.server.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.store.DiskMeter;
-import io.sandrift.server.store.DiskMeter.Kind;
-import io.sandrift.server.store.DiskMeter.Waits;
+import io.sandrift.server.store.health.DiskMeter;
+import io.sandrift.server.store.health.DiskMeter.Kind;
+import io.sandrift.server.store.health.DiskMeter.Waits;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.balance.ServerReport.Work;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.DiskMeter;
+import io.sandrift.server.store.health.DiskMeter;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.Seeds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.DiskChoice;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;

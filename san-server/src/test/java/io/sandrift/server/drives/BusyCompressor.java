@@ -1,9 +1,9 @@
 package io.sandrift.server.drives;
 
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.StoreCompression;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.rewrite.StoreCompression;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;

@@ -21,7 +21,7 @@ import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
 import io.sandrift.server.replication.protocol.Range;
-import io.sandrift.server.store.WritePath;
+import io.sandrift.server.store.logged.WritePath;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;

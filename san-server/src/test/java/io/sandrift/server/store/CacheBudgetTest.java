@@ -14,6 +14,7 @@ import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.unit.UnitIo;
 import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

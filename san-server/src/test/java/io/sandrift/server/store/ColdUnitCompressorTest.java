@@ -7,10 +7,11 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.server.store.StoreCompression.Policy;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.compression.SampleData;
 import io.sandrift.server.store.index.Savings;
+import io.sandrift.server.store.rewrite.ColdUnitCompressor;
+import io.sandrift.server.store.rewrite.StoreCompression.Policy;
 import io.sandrift.volume.lineage.View;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,7 +149,7 @@ class ColdUnitCompressorTest {
     store.write(View.PLAIN, 0, filled(BLOCK, 9));
     store.write(View.PLAIN, UNIT, Arrays.copyOfRange(store.expected, UNIT, UNIT + BLOCK));
 
-    CompressionEstimate estimate = store.disk.store.compression().estimate(CrashingStore.ID).join();
+    CompressionEstimate estimate = store.disk.store.estimateCompression(CrashingStore.ID).join();
 
     store.compress();
     assertThat(estimate.savedBytes()).isEqualTo(store.savings().savedBytes());

@@ -12,6 +12,7 @@ import io.sandrift.server.store.compression.SampleData;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.unit.UnitRecords;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;

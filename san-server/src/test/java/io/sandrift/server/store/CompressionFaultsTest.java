@@ -14,6 +14,8 @@ import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.rewrite.StoreCompression;
+import io.sandrift.server.store.unit.DamagedRange;
 import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

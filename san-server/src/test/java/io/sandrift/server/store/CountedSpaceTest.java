@@ -9,6 +9,8 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.file.VolatileFiles;
+import io.sandrift.server.store.snapshot.ViewUsage;
+import io.sandrift.server.store.space.VolumeSpace;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;

@@ -13,6 +13,7 @@ import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
+import io.sandrift.server.store.history.HistoryPart;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.lang.Thread.State;

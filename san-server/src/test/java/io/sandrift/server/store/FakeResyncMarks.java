@@ -1,6 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.log.LogRecord;
+import io.sandrift.server.store.logged.StoreLog;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.history.GrainHistory;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.lineage.FoldRules;
 import java.nio.file.Path;

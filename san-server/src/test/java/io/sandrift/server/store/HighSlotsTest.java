@@ -7,6 +7,7 @@ import io.sandrift.server.store.file.StoreFeature;
 import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.space.Fullness;

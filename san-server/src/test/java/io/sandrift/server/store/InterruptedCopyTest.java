@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadSource;
+import io.sandrift.server.store.history.GrainHistory;
+import io.sandrift.server.store.history.HistoryPart;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.volume.lineage.View;
 import java.nio.file.Path;

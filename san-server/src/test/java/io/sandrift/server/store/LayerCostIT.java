@@ -7,6 +7,7 @@ import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.snapshot.ChangeSink;
 import io.sandrift.volume.lineage.View;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

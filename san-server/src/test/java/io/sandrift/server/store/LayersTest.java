@@ -13,6 +13,7 @@ import io.sandrift.server.store.index.LayerIndex;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.LiveViews;
+import io.sandrift.server.store.snapshot.LayerGarbageCollector;
 import io.sandrift.volume.lineage.View;
 import java.nio.file.Path;
 import java.time.Duration;

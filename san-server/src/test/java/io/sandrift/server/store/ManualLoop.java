@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** A fake event loop thread, whose queued calls the test runs by hand. */
-final class ManualLoop extends Thread implements LoopDiskCalls {
+public final class ManualLoop extends Thread implements LoopDiskCalls {
   private final List<Call> calls = new ArrayList<>();
 
   private ManualLoop(Runnable turn) {
@@ -14,7 +14,7 @@ final class ManualLoop extends Thread implements LoopDiskCalls {
   }
 
   /** Runs the work on such a thread, and returns the calls that it has queued. */
-  static List<Call> callsOf(Runnable turn) throws InterruptedException {
+  public static List<Call> callsOf(Runnable turn) throws InterruptedException {
     ManualLoop loop = new ManualLoop(turn);
     loop.start();
     loop.join();
@@ -22,12 +22,12 @@ final class ManualLoop extends Thread implements LoopDiskCalls {
   }
 
   /** For the work of such a thread: ends its turn. */
-  static void makeOwnCalls() {
+  public static void makeOwnCalls() {
     makeOwnCalls(() -> {});
   }
 
   /** The same, with a task between the calls and their ends. */
-  static void makeOwnCalls(Runnable between) {
+  public static void makeOwnCalls(Runnable between) {
     List<Call> own = ((ManualLoop) Thread.currentThread()).calls;
     List<Call> made = List.copyOf(own);
     own.clear();
@@ -36,7 +36,7 @@ final class ManualLoop extends Thread implements LoopDiskCalls {
     made.forEach(call -> call.ended(false));
   }
 
-  static void make(Call call) {
+  public static void make(Call call) {
     call.run();
     call.ended(false);
   }

@@ -7,6 +7,7 @@ import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.unit.UnitRecords;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

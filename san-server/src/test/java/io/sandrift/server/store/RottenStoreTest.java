@@ -12,6 +12,8 @@ import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.history.HistoryPart;
+import io.sandrift.server.store.unit.DamagedRange;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;

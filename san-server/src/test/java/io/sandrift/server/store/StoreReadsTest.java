@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.store.file.VolatileFiles;
+import io.sandrift.server.store.health.DiskHangDetector;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

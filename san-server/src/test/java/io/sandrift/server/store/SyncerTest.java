@@ -11,6 +11,7 @@ import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.server.store.sync.Syncer;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.Hold;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
-import io.sandrift.server.store.ViewUsage;
+import io.sandrift.server.store.snapshot.ViewUsage;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;

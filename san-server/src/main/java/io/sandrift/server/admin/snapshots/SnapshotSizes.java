@@ -2,7 +2,7 @@ package io.sandrift.server.admin.snapshots;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.store.ViewUsage;
+import io.sandrift.server.store.snapshot.ViewUsage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.text.Words;

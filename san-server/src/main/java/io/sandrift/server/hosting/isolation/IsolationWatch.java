@@ -10,7 +10,7 @@ import io.sandrift.server.hosting.isolation.IsolationRule.Verdict;
 import io.sandrift.server.hosting.isolation.SplitRule.SplitStatus;
 import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.iscsi.session.Session;
-import io.sandrift.server.store.DiskHealth;
+import io.sandrift.server.store.health.DiskHealth;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;

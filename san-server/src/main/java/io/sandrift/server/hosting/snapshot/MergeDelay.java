@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

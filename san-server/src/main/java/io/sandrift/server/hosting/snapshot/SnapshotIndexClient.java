@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.server.store.ViewUsage;
+import io.sandrift.server.store.snapshot.ViewUsage;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.LineageStore;
-import io.sandrift.server.store.ViewUsage;
+import io.sandrift.server.store.snapshot.ViewUsage;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.UncheckedIOException;

@@ -6,7 +6,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.store.ViewUsage;
+import io.sandrift.server.store.snapshot.ViewUsage;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Precondition;

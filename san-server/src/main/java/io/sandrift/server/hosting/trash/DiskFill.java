@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.trash;
 
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.function.Predicate;

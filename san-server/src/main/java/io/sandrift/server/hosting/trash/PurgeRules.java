@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.trash;
 
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotPoint;

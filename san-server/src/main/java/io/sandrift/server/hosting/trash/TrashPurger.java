@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;

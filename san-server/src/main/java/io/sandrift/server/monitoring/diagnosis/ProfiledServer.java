@@ -5,7 +5,7 @@ import io.sandrift.load.sample.Sample;
 import io.sandrift.server.block.ReadCounts.Reads;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.zone.Zones;
-import io.sandrift.server.store.RequestLatencies;
+import io.sandrift.server.store.health.RequestLatencies;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;

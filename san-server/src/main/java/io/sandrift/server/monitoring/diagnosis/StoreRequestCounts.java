@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.diagnosis;
 
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.store.RequestLatencies;
+import io.sandrift.server.store.health.RequestLatencies;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;

@@ -4,7 +4,7 @@ import io.sandrift.load.sample.Sample;
 import io.sandrift.server.monitoring.waits.Probes;
 import io.sandrift.server.net.OwnLink;
 import io.sandrift.server.store.StoreActivity;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import java.util.List;
 import java.util.Optional;
 

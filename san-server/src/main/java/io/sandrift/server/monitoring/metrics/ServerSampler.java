@@ -15,7 +15,7 @@ import io.sandrift.load.sample.Waits;
 import io.sandrift.server.iscsi.session.CommandKind;
 import io.sandrift.server.monitoring.waits.WaitSampler;
 import io.sandrift.server.store.StoreActivity;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;

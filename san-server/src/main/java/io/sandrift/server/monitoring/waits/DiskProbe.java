@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.waits;
 
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.store.RequestLatencies;
+import io.sandrift.server.store.health.RequestLatencies;
 import io.sandrift.volume.catalog.VolumeId;
 
 /**

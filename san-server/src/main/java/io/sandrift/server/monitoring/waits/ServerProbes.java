@@ -5,7 +5,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.LinkReading;
 import io.sandrift.server.net.peer.PeerLinks;
-import io.sandrift.server.store.RequestLatencies;
+import io.sandrift.server.store.health.RequestLatencies;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.store.DiskWaits;
+import io.sandrift.server.store.health.DiskWaits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

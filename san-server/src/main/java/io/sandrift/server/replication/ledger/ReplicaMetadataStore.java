@@ -1,9 +1,9 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.store.DiskWaits;
-import io.sandrift.server.store.StoreLog;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.health.DiskWaits;
 import io.sandrift.server.store.log.LogRecord;
+import io.sandrift.server.store.logged.StoreLog;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

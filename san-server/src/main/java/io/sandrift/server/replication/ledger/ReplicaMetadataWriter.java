@@ -2,7 +2,7 @@ package io.sandrift.server.replication.ledger;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.store.DiskWaits;
+import io.sandrift.server.store.health.DiskWaits;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.time.Duration;

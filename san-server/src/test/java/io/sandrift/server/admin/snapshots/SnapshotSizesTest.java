@@ -2,7 +2,7 @@ package io.sandrift.server.admin.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.store.ViewUsage;
+import io.sandrift.server.store.snapshot.ViewUsage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;

@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

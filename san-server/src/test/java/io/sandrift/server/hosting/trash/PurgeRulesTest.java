@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.trash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;

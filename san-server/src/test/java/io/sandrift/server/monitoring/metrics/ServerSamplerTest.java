@@ -10,7 +10,7 @@ import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.server.iscsi.session.CommandKind;
 import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.server.store.StoreActivity;
-import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.space.StoreUsage;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;

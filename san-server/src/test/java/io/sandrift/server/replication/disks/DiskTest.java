@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.replication.ledger.ReplicaMetadataStore;
-import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.file.SystemFiles;
+import io.sandrift.server.store.health.DiskWaits.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.Seeds;
 import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.DiskWaits.Wait;
+import io.sandrift.server.store.health.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.server.store.file.SystemFiles;
+import io.sandrift.server.store.health.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.CutOffReplicas;
 import io.sandrift.server.replication.protocol.CutOffReplicas.Fact;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.DiskWaits.Wait;
+import io.sandrift.server.store.health.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
