@@ -35,13 +35,17 @@ public final class SecretFile {
     if (line.isBlank()) {
       throw new IOException(file + " has no secret in its first line");
     }
+    // Secrets that are in use may have other control characters, and must keep working.
+    if (line.indexOf('\0') >= 0) {
+      throw controlCharacter(file);
+    }
     return line;
   }
 
   /**
-   * Reads a secret that is being set. Its first and last characters must be visible. Otherwise,
-   * characters left by an editor or a paste would become part of the secret, and a user who types
-   * it elsewhere would be refused.
+   * Reads a secret that is being set. It may have no control character, and its first and last
+   * characters must be visible. Otherwise, characters left by an editor or a paste would become
+   * part of the secret, and a user who types it elsewhere would be refused.
    *
    * @throws IOException as {@link #token}
    */
@@ -53,7 +57,15 @@ public final class SecretFile {
               + file
               + " begins or ends with white space, which would be part of it; remove it there");
     }
+    if (line.chars().anyMatch(Character::isISOControl)) {
+      throw controlCharacter(file);
+    }
     return line;
+  }
+
+  private static IOException controlCharacter(Path file) {
+    return new IOException(
+        "the secret in " + file + " has a control character; save it as plain text in UTF-8");
   }
 
   /** Whether the character is invisible on a screen. */

@@ -1,18 +1,22 @@
 package io.sandrift.volume.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads text that a person saved with any editor: UTF-8, with or without a byte-order mark, with
- * Unix or Windows line endings. Any other encoding is refused with a message that names it, because
- * a wrong guess would silently change passwords and names. The path {@code -} is standard input.
+ * Reads text that a person saved with any editor: UTF-8, or UTF-16 with a byte-order mark. It never
+ * guesses an encoding, because a wrong guess would silently change passwords and names. The path
+ * {@code -} is standard input.
  */
 public final class TextFile {
 
@@ -20,8 +24,6 @@ public final class TextFile {
   private static final int MAX_BYTES = 1 << 20;
 
   private static final Path STANDARD_INPUT = Path.of("-");
-
-  private static final char MARK = '\ufeff';
 
   private TextFile() {}
 
@@ -36,37 +38,30 @@ public final class TextFile {
    * @throws IOException saying what is wrong with which file, and what to do
    */
   public static String read(Path path) throws IOException {
-    String text = exact(path);
-    if (text.indexOf('\0') >= 0) {
-      throw new IOException(
-          name(path) + " has NUL characters, as UTF-16 and binary files have; save it as UTF-8");
+    try (BOMInputStream text =
+        BOMInputStream.builder()
+            .setByteArray(bytes(path))
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get()) {
+      return decode(path, Charsets.toCharset(text.getBOMCharsetName(), UTF_8), text.readAllBytes());
     }
-    return text.isEmpty() || text.charAt(0) != MARK ? text : text.substring(1);
   }
 
   /**
-   * Returns the exact text, including a byte-order mark. For values that have been read this way
-   * since the first start, and must not change.
+   * Returns the exact text in UTF-8, including a byte-order mark. For values that have been read
+   * this way since the first start, and must not change.
    *
    * @throws IOException as {@link #read}
    */
   public static String exact(Path path) throws IOException {
-    byte[] bytes = bytes(path);
-    if (bytes.length >= 2
-        && ((bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe)
-            || (bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff))) {
-      throw new IOException(
-          name(path) + " is in UTF-16, which Windows calls Unicode; save it as UTF-8");
-    }
+    return decode(path, UTF_8, bytes(path));
+  }
+
+  private static String decode(Path path, Charset charset, byte[] bytes) throws IOException {
     try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      throw new IOException(
-          name(path)
-              + ", line "
-              + lineOfFirstFault(bytes)
-              + ", has a character that isn't in UTF-8; save the file as UTF-8",
-          e);
+      throw new IOException(name(path) + " isn't text in UTF-8; save it as UTF-8", e);
     }
   }
 
@@ -96,33 +91,5 @@ public final class TextFile {
 
   private static String name(Path path) {
     return isStandard(path) ? "standard input" : path.toString();
-  }
-
-  /**
-   * Finds the first line that is not valid UTF-8. Lines can be decoded separately, because no UTF-8
-   * character contains a line feed byte.
-   */
-  private static int lineOfFirstFault(byte[] bytes) {
-    int line = 1;
-    int begin = 0;
-    for (int at = 0; at < bytes.length; at++) {
-      if (bytes[at] == '\n') {
-        if (!isValid(Arrays.copyOfRange(bytes, begin, at))) {
-          return line;
-        }
-        line++;
-        begin = at + 1;
-      }
-    }
-    return line;
-  }
-
-  private static boolean isValid(byte[] bytes) {
-    try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-      return true;
-    } catch (CharacterCodingException e) {
-      return false;
-    }
   }
 }

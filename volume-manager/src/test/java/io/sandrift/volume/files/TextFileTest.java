@@ -33,26 +33,31 @@ class TextFileTest {
     assertThat(TextFile.exact(file(MARK + "secret"))).isEqualTo(MARK + "secret");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+  void utf16WithAByteOrderMarkIsRead(String charset) throws Exception {
+    assertThat(TextFile.read(file((MARK + "büro: 1\n").getBytes(charset)))).isEqualTo("büro: 1\n");
+  }
+
   @Test
-  void utf16IsNamed() throws Exception {
-    Path file = file((MARK + "server.id: a\n").getBytes(UTF_16LE));
+  void anotherEncodingIsRefused() throws Exception {
+    Path file = file("data-dir: /srv/büro\n".getBytes(ISO_8859_1));
     assertThatThrownBy(() -> TextFile.read(file))
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining(file.toString())
-        .hasMessageContaining("UTF-16")
-        .hasMessageContaining("save it as UTF-8");
+        .hasMessageContainingAll(file.toString(), "save it as UTF-8");
   }
 
   @Test
-  void utf16WithoutAMarkIsNamedToo() throws Exception {
-    Path file = file("server.id: a\n".getBytes(UTF_16LE));
-    assertThatThrownBy(() -> TextFile.read(file)).hasMessageContaining("UTF-16");
+  void aSecretInUtf16WithoutAMarkIsRefused() throws Exception {
+    Path file = secret(new String("a-secret\n".getBytes(UTF_16LE), UTF_8));
+    assertThatThrownBy(() -> SecretFile.token(file))
+        .hasMessageContainingAll("control character", "UTF-8");
   }
 
   @Test
-  void aCharacterOfAnotherEncodingIsReportedWithItsLine() throws Exception {
-    Path file = file("server.id: a\ndata-dir: /srv/büro\nlog.format: text\n".getBytes(ISO_8859_1));
-    assertThatThrownBy(() -> TextFile.read(file)).hasMessageContaining("line 2");
+  void onlyASecretThatIsInUseMayHaveATab() throws Exception {
+    Path file = secret("a\tsecret\n");
+    assertThat(SecretFile.token(file)).isEqualTo("a\tsecret");
+    assertThatThrownBy(() -> SecretFile.newSecret(file)).hasMessageContaining("control character");
   }
 
   @Test

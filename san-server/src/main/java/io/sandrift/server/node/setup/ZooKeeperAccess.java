@@ -169,7 +169,7 @@ public final class ZooKeeperAccess {
   /** Reports the encoding if that makes a file unreadable. */
   private static void requireText(Setting<String> setting, Path file) throws SetupException {
     try {
-      TextFile.read(file);
+      TextFile.exact(file);
     } catch (IOException e) {
       throw new SetupException(setting.key() + ": " + e.getMessage(), e);
     }
