@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Collects settings from a YAML file, the environment and flags. Each source is read as text.
@@ -37,8 +36,6 @@ public final class SettingsReader {
 
   private static final YAMLFactory YAML =
       YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
-
-  private static final Pattern PLACE = Pattern.compile("line ([0-9]+), column");
 
   /** A path up to the end of its last part that has a list's separator, or a leading "~". */
   private static final Pattern ODD_DIRECTORY =
@@ -57,40 +54,21 @@ public final class SettingsReader {
   /** Takes the settings of a YAML file; keys may be nested or have dots. All documents count. */
   public SettingsReader file(Path path) {
     String source = "settings file " + path;
-    try {
-      String text = TextFile.read(path);
-      int problemsBefore = problems.size();
-      try (YAMLParser parser = YAML.createParser(text)) {
-        while (parser.nextToken() != null) {
-          JsonNode document = asTyped(parser);
-          if (document.isObject()) {
-            flatten("", document, source);
-          } else if (!text(document).isEmpty() || document.isArray()) {
-            problems.add(source + " is no YAML mapping; expected lines 'key: value'");
-          }
+    try (YAMLParser parser = YAML.createParser(TextFile.read(path))) {
+      while (parser.nextToken() != null) {
+        JsonNode document = asTyped(parser);
+        if (document.isObject()) {
+          flatten("", document, source);
+        } else if (!text(document).isEmpty() || document.isArray()) {
+          problems.add(source + " is no YAML mapping; expected lines 'key: value'");
         }
-      } catch (JsonProcessingException e) {
-        problems.add(source + invalid(text, e));
       }
-      if (problems.size() > problemsBefore) {
-        nameNoBreakSpace(text, source);
-      }
+    } catch (JsonProcessingException e) {
+      problems.add(source + " is no valid YAML: " + describe(e));
     } catch (IOException e) {
       problems.add("settings file: " + e.getMessage());
     }
     return this;
-  }
-
-  /**
-   * A no-break space comes with text copied from a web page, and looks like the space that YAML
-   * needs.
-   */
-  private void nameNoBreakSpace(String text, String source) {
-    long before = text.lines().takeWhile(line -> line.indexOf('\u00a0') < 0).count();
-    if (before < text.lines().count()) {
-      problems.add(
-          source + ", line " + (before + 1) + " has a no-break space; type it anew as a plain one");
-    }
   }
 
   /**
@@ -132,32 +110,17 @@ public final class SettingsReader {
     }
   }
 
-  /**
-   * What is wrong with a file that is no YAML, and where. The parser says both in some lines of its
-   * message, with the place in between; a tab, which can't be seen on a screen, is said in our
-   * words.
-   */
-  private static String invalid(String text, JsonProcessingException failure) {
-    String message = failure.getOriginalMessage();
-    Matcher places = PLACE.matcher(message);
-    String line = "";
-    while (places.find()) {
-      line = places.group(1);
-    }
-    if (line.isEmpty() && failure.getLocation() != null) {
-      line = Integer.toString(failure.getLocation().getLineNr());
-    }
-    String cause =
-        message
-            .lines()
-            .filter(part -> !part.isBlank() && !part.startsWith(" "))
-            .collect(Collectors.joining(", "));
-    long tabbed = text.lines().takeWhile(typed -> !typed.matches(" *\\t.*")).count() + 1;
-    if (message.contains("TAB") && tabbed <= text.lines().count()) {
-      line = Long.toString(tabbed);
-      cause = "it is indented with a tab, where YAML takes spaces alone";
-    }
-    return (line.isEmpty() ? "" : ", line " + line) + " is no valid YAML: " + cause;
+  /** The parser's message on one line. That of a syntax error names the place itself. */
+  private static String describe(JsonProcessingException failure) {
+    String message =
+        failure
+            .getOriginalMessage()
+            .replaceAll("\n in 'reader', (line \\d+).*\n.*\n.*", " in $1")
+            .strip()
+            .replace("\n", ", ");
+    return message.contains(" in line ") || failure.getLocation() == null
+        ? message
+        : message + " in line " + failure.getLocation().getLineNr();
   }
 
   /** Takes the settings' variables among {@code environment}; others are not looked at. */

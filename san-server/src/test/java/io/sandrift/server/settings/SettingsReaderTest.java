@@ -260,16 +260,7 @@ class SettingsReaderTest {
         .singleElement()
         .asString()
         .contains("line 2")
-        .contains("tab");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"server.id:\u00a0a\n", "limits:\n\u00a0\u00a0sessions: 7\n"})
-  void aNoBreakSpaceIsNamedWhereItIsTheCause(String yaml) throws Exception {
-    assertThat(problems(new SettingsReader().file(file(yaml))))
-        .last()
-        .asString()
-        .contains("no-break space");
+        .contains("TAB");
   }
 
   @Test
