@@ -70,7 +70,7 @@ public final class Durations {
   }
 
   /** Empty unless the lower-case word is a unit of fixed length. */
-  static Optional<Duration> unit(String word) {
+  private static Optional<Duration> unit(String word) {
     return Optional.ofNullable(
         switch (word) {
           case "ms", "msec", "millisecond", "milliseconds" -> Duration.ofMillis(1);

@@ -1,17 +1,24 @@
 package io.sandrift.volume.text;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
-import java.time.Month;
+import java.time.MonthDay;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAdjusters;
+import java.time.temporal.TemporalQueries;
+import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,16 +34,26 @@ public final class Times {
       "2h, '3 days ago', yesterday, 'monday 9am', 14:30, '2026-11-27 04:00' or 2026-11-27T04:00:00Z";
 
   private static final int MAX_CHARACTERS = 60;
-  private static final String AMOUNT = "(\\d{1,6}(?:\\.\\d{1,3})?) ?([a-z]+) ?";
-  private static final Pattern PART = Pattern.compile(AMOUNT);
   private static final Pattern AGO =
-      Pattern.compile("(?:-|now ?- ?|last )?((?:" + AMOUNT + ")+)(?: ago)?");
-  private static final Pattern DAY_AND_TIME =
-      Pattern.compile(
-          "(?:(?<day>.+?)(?:,? (?:at )?|t))?(?<hour>\\d\\d?)(?=:| ?[ap]m)(?<rest>:\\d\\d(?::[\\d.]+)?)?"
-              + " ?(?<half>[ap]m)? ?(?<zone>z|utc|gmt|[+-]\\d\\d(?::?\\d\\d)?)?");
-  private static final Pattern YEAR_FIRST = Pattern.compile("(\\d{4})[-/](\\d\\d?)[-/](\\d\\d?)");
-  private static final Pattern MONTH_FIRST = Pattern.compile("([a-z]+) (\\d\\d?)(?:,? (\\d{4}))?");
+      Pattern.compile("(?:-|now ?- ?|last )?(\\d[\\d. a-z]*?[a-z])(?: ago)?");
+
+  /** The spellings of a day. Each may be followed by a time of day. */
+  private static final List<DateTimeFormatter> DAYS =
+      Stream.of(
+              "uuuu-M-d",
+              "uuuu/M/d",
+              "d.M.uuuu",
+              "d MMM[[,] uuuu]",
+              "d MMMM[[,] uuuu]",
+              "MMM d[[,] uuuu]",
+              "MMMM d[[,] uuuu]",
+              "['last ']EEE",
+              "['last ']EEEE",
+              "'yesterday'",
+              "'tomorrow'",
+              "['today']")
+          .map(Times::withTimeOfDay)
+          .toList();
 
   private Times() {}
 
@@ -54,100 +71,78 @@ public final class Times {
     if (text.matches("@\\d{1,10}|\\d{10}")) {
       return Instant.ofEpochSecond(Long.parseLong(text.replace("@", "")));
     }
-    try {
-      return ago(text).map(now::minus).orElseGet(() -> onTheCalendar(text, now)).toInstant();
-    } catch (DateTimeException e) {
+    Optional<Instant> onCalendar = onCalendar(text, now);
+    if (onCalendar.isPresent()) {
+      return onCalendar.get();
+    }
+    Matcher ago = AGO.matcher(text.replaceFirst("^(an?|one|last) (?=[a-z]{3})", "1 "));
+    String advice = "; expected a time such as " + EXAMPLES;
+    if (!ago.matches()) {
       throw new IllegalArgumentException(
-          "'"
-              + ControlCharacters.escapeLine(shown)
-              + "' is not a time; expected one such as "
-              + EXAMPLES,
-          e);
+          "'" + ControlCharacters.escapeLine(shown) + "' is not a time" + advice);
+    }
+    try {
+      return now.toInstant().minus(Durations.parse(ago.group(1)));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + advice, e);
     }
   }
 
-  private static Optional<Duration> ago(String text) {
-    Matcher ago = AGO.matcher(text.replaceFirst("^(an?|one|last) (?=[a-z]{3})", "1 "));
-    if (!ago.matches()) {
+  private static DateTimeFormatter withTimeOfDay(String day) {
+    String before = "[,][ 'at'][ ]['t']";
+    String zone = "[ ][XXX][XX][X]";
+    return new DateTimeFormatterBuilder()
+        .parseCaseInsensitive()
+        .appendPattern(day)
+        .optionalStart()
+        .appendPattern(before + "h[:mm[:ss]][ ]a" + zone)
+        .parseDefaulting(ChronoField.MINUTE_OF_HOUR, 0)
+        .optionalEnd()
+        .optionalStart()
+        .appendPattern(before + "H:mm[:ss")
+        .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+        .optionalEnd()
+        .appendPattern(zone)
+        .toFormatter(Locale.ENGLISH)
+        .withResolverStyle(ResolverStyle.STRICT);
+  }
+
+  private static Optional<Instant> onCalendar(String typed, ZonedDateTime now) {
+    String text =
+        typed.replace("noon", "12:00").replace("midnight", "0:00").replaceFirst("utc|gmt", "z");
+    if (text.isEmpty()) {
       return Optional.empty();
     }
-    Duration sum = Duration.ZERO;
-    for (Matcher part = PART.matcher(ago.group(1)); part.find(); ) {
-      long seconds = unit(part.group(2)).toSeconds();
-      if (seconds == 0) {
-        return Optional.empty();
+    for (DateTimeFormatter spelling : DAYS) {
+      try {
+        TemporalAccessor fields = spelling.parse(text);
+        ZoneId zone = requireNonNullElse(fields.query(TemporalQueries.zone()), now.getZone());
+        LocalTime time =
+            requireNonNullElse(fields.query(TemporalQueries.localTime()), LocalTime.MIN);
+        LocalDate today = now.withZoneSameInstant(zone).toLocalDate();
+        return Optional.of(day(fields, text, today).atTime(time).atZone(zone).toInstant());
+      } catch (DateTimeException e) {
+        // Another spelling may fit.
       }
-      sum = sum.plusSeconds(Math.round(Double.parseDouble(part.group(1)) * seconds));
     }
-    return Optional.of(sum);
+    return Optional.empty();
   }
 
-  /** Zero if the word is no unit. */
-  private static Duration unit(String word) {
-    return switch (word) {
-      case "mo", "month", "months" -> Duration.ofDays(30);
-      default -> Durations.unit(word).orElse(Duration.ZERO);
-    };
-  }
-
-  private static ZonedDateTime onTheCalendar(String text, ZonedDateTime now) {
-    Matcher parts = DAY_AND_TIME.matcher(text.replace("noon", "12:00").replace("midnight", "0:00"));
-    if (!parts.matches()) {
-      return day(text, now.toLocalDate()).atStartOfDay(now.getZone());
+  /** A weekday, or a date without a year, means the latest one that has begun. */
+  private static LocalDate day(TemporalAccessor fields, String text, LocalDate today) {
+    if (fields.isSupported(ChronoField.YEAR)) {
+      return LocalDate.from(fields);
     }
-    String named = parts.group("zone");
-    ZoneId zone = named == null ? now.getZone() : ZoneId.of(named.toUpperCase(Locale.ROOT));
-    int hour = Integer.parseInt(parts.group("hour"));
-    if (parts.group("half") != null && hour <= 12) {
-      hour = hour % 12 + (parts.group("half").equals("pm") ? 12 : 0);
+    if (fields.isSupported(ChronoField.MONTH_OF_YEAR)) {
+      MonthDay day = MonthDay.from(fields);
+      int year = today.getYear() - (day.isAfter(MonthDay.from(today)) ? 1 : 0);
+      return LocalDate.of(year, day.getMonth(), day.getDayOfMonth());
     }
-    LocalTime time =
-        LocalTime.parse("00" + Objects.requireNonNullElse(parts.group("rest"), ":00"))
-            .withHour(hour);
-    LocalDate today = now.withZoneSameInstant(zone).toLocalDate();
-    return day(Objects.requireNonNullElse(parts.group("day"), "today"), today)
-        .atTime(time)
-        .atZone(zone);
-  }
-
-  private static LocalDate day(String text, LocalDate today) {
-    Matcher date =
-        YEAR_FIRST.matcher(text.replaceFirst("^(\\d+)\\.(\\d+)\\.(\\d{4})$", "$3-$2-$1"));
-    if (date.matches()) {
-      return LocalDate.of(number(date, 1), number(date, 2), number(date, 3));
+    if (fields.isSupported(ChronoField.DAY_OF_WEEK)) {
+      return today
+          .minusDays(text.startsWith("last ") ? 1 : 0)
+          .with(TemporalAdjusters.previousOrSame(DayOfWeek.from(fields)));
     }
-    date = MONTH_FIRST.matcher(text.replaceFirst("^(\\d+) ([a-z]+)", "$2 $1"));
-    if (date.matches()) {
-      boolean hasYear = date.group(3) != null;
-      LocalDate day =
-          LocalDate.of(
-              hasYear ? number(date, 3) : today.getYear(),
-              named(Month.values(), date.group(1)),
-              number(date, 2));
-      return !hasYear && day.isAfter(today) ? day.minusYears(1) : day;
-    }
-    return switch (text) {
-      case "today" -> today;
-      case "yesterday" -> today.minusDays(1);
-      case "tomorrow" -> today.plusDays(1);
-      default ->
-          today
-              .minusDays(text.startsWith("last ") ? 1 : 0)
-              .with(
-                  TemporalAdjusters.previousOrSame(
-                      named(DayOfWeek.values(), text.replaceFirst("^last ", ""))));
-    };
-  }
-
-  private static int number(Matcher matcher, int group) {
-    return Integer.parseInt(matcher.group(group));
-  }
-
-  /** The month or weekday whose name begins with these three or more letters. */
-  private static <T extends Enum<T>> T named(T[] all, String word) {
-    return Stream.of(all)
-        .filter(each -> word.length() >= 3 && each.name().startsWith(word.toUpperCase(Locale.ROOT)))
-        .findAny()
-        .orElseThrow(() -> new DateTimeException("unknown word " + word));
+    return today.plusDays(text.startsWith("yesterday") ? -1 : text.startsWith("tomorrow") ? 1 : 0);
   }
 }

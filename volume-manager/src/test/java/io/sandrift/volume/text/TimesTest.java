@@ -41,6 +41,11 @@ class TimesTest {
     "2026-11-27T04:00:00.000Z, 2026-11-27T04:00:00Z",
     "2026-11-27 04:00 UTC, 2026-11-27T04:00:00Z",
     "2026-11-27T04:00:00-05:00, 2026-11-27T09:00:00Z",
+    "2026-11-27t04:00+0530, 2026-11-26T22:30:00Z",
+    "2026-11-27T04:00:00.123456789Z, 2026-11-27T04:00:00.123456789Z",
+    "'November 5, 2025 9:15pm', 2025-11-05T20:15:00Z",
+    "monday 9am, 2026-11-23T08:00:00Z",
+    "tomorrow 14:30, 2026-11-28T13:30:00Z",
     "@60, 1970-01-01T00:01:00Z"
   })
   void readsWhatPeopleType(String typed, Instant meant) {
@@ -48,7 +53,19 @@ class TimesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "5", "soon", "3 parsecs", "25:00", "2026-02-30", "03/04/2026"})
+  @ValueSource(
+      strings = {
+        "",
+        "5",
+        "soon",
+        "3 parsecs",
+        "25:00",
+        "friday at",
+        "13pm",
+        "3 months ago",
+        "2026-02-30",
+        "03/04/2026"
+      })
   void refusesTheRestWithExamples(String typed) {
     assertThatThrownBy(() -> Times.parse(typed, FRIDAY))
         .isInstanceOf(IllegalArgumentException.class)
