@@ -6,6 +6,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.commons.io.input.ReversedLinesFileReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,9 @@ final class AuditFiles {
    * Entries are in order of time, except after clock changes and for events that were learned late.
    */
   private static final int MAX_OUT_OF_ORDER = 1000;
+
+  /** The reader scans a damaged, overlong line anew with each block, so blocks are large. */
+  private static final int READ_BLOCK_BYTES = 512 << 10;
 
   private final Path directory;
   private final AuditSeries series;
@@ -96,16 +101,32 @@ final class AuditFiles {
   /** The last entry that was written; a missing node if there is none. */
   private JsonNode newest() throws IOException {
     for (Path path : existingFiles()) {
-      try (ReverseLineReader reader = new ReverseLineReader(path)) {
-        for (String line = reader.next(); line != null; line = reader.next()) {
+      try (ReversedLinesFileReader reader = backwards(path)) {
+        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
           JsonNode entry = AuditJson.parse(line);
           if (entry.isObject()) {
             return entry;
           }
         }
+      } catch (ClosedByInterruptException e) {
+        // An interrupt must not make the numbers start again, so it is put off.
+        Thread.interrupted();
+        try {
+          return newest();
+        } finally {
+          Thread.currentThread().interrupt();
+        }
       }
     }
     return Json.MAPPER.missingNode();
+  }
+
+  private static ReversedLinesFileReader backwards(Path path) throws IOException {
+    return ReversedLinesFileReader.builder()
+        .setPath(path)
+        .setCharset(StandardCharsets.UTF_8)
+        .setBufferSize(READ_BLOCK_BYTES)
+        .get();
   }
 
   /**
@@ -150,10 +171,10 @@ final class AuditFiles {
     if (AuditJson.sequence(entries.get(0)) <= AuditJson.sequence(newest)
         && !AuditJson.at(entries.get(0)).isAfter(AuditJson.at(newest))) {
       for (Path path : existingFiles()) {
-        try (ReverseLineReader reader = new ReverseLineReader(path)) {
-          for (String line = reader.next();
+        try (ReversedLinesFileReader reader = backwards(path)) {
+          for (String line = reader.readLine();
               line != null && !fresh.isEmpty();
-              line = reader.next()) {
+              line = reader.readLine()) {
             fresh.remove(line);
           }
         }
@@ -168,29 +189,30 @@ final class AuditFiles {
   /** Returns matching entries, including at least the newest ones up to the query's limit. */
   List<JsonNode> search(AuditQuery query) throws IOException {
     List<JsonNode> found = new ArrayList<>();
-    List<ReverseLineReader> readers = new ArrayList<>();
+    List<ReversedLinesFileReader> readers = new ArrayList<>();
     try {
       // All files are opened at one moment, so that a rotation neither hides nor repeats entries.
       synchronized (this) {
         unwritten.stream().filter(query::matches).forEach(found::add);
         for (Path path : existingFiles()) {
-          readers.add(new ReverseLineReader(path));
+          readers.add(backwards(path));
         }
       }
       scan(readers, query, found);
     } finally {
-      for (ReverseLineReader reader : readers) {
+      for (ReversedLinesFileReader reader : readers) {
         reader.close();
       }
     }
     return found;
   }
 
-  private static void scan(List<ReverseLineReader> readers, AuditQuery query, List<JsonNode> found)
+  private static void scan(
+      List<ReversedLinesFileReader> readers, AuditQuery query, List<JsonNode> found)
       throws IOException {
     int tooOld = 0;
-    for (ReverseLineReader reader : readers) {
-      for (String line = reader.next(); line != null; line = reader.next()) {
+    for (ReversedLinesFileReader reader : readers) {
+      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         if (found.size() >= query.limit() || tooOld > MAX_OUT_OF_ORDER) {
           return;
         }
