@@ -42,6 +42,14 @@ class CertificateFormsTest {
   }
 
   @Test
+  void aKeyIsFoundAfterOtherBlocks() throws Exception {
+    String other = "-----BEGIN DH PARAMETERS-----\nAAAA\n-----END DH PARAMETERS-----\n";
+    Path file = Files.writeString(directory.resolve("all"), other + withKey(root));
+
+    assertThat(PemFiles.pair(file, file).getPrivateKey()).isEqualTo(keys.getPrivate());
+  }
+
+  @Test
   void derIsRead() throws Exception {
     assertThat(
             CertificateAuthorities.read(Files.write(directory.resolve("der"), root.getEncoded())))

@@ -7,7 +7,6 @@ import java.io.StringReader;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -16,8 +15,6 @@ import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -34,18 +31,20 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.util.encoders.DecoderException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes certificates and keys in PEM format, and builds TLS contexts from them. */
 public final class PemFiles {
 
-  private static final Pattern KEY =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
-
-  private static final Pattern TRADITIONAL_KEY =
-      Pattern.compile("-----BEGIN (RSA|EC) PRIVATE KEY-----[^-]+-----END \\1 PRIVATE KEY-----");
+  /** Where a key begins. The parser would refuse some of what may precede it, as DH PARAMETERS. */
+  private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
 
   private PemFiles() {}
 
@@ -117,7 +116,8 @@ public final class PemFiles {
             switch (privateKey.getAlgorithm()) {
               case "RSA" -> "SHA256withRSA";
               case "EC" -> "SHA256withECDSA";
-              default -> "EdDSA";
+              case "EdDSA" -> "EdDSA";
+              default -> throw new InvalidKeyException("the key is none of RSA, EC, EdDSA");
             });
     signature.initSign(privateKey);
     signature.update((byte) 1);
@@ -199,34 +199,22 @@ public final class PemFiles {
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 
-  private static byte[] pkcs8(Path file) throws IOException {
+  private static PrivateKey privateKey(Path file) throws IOException {
     String text = TextFile.read(file);
     Matcher key = KEY.matcher(text);
-    if (key.find()) {
-      return Base64.getMimeDecoder().decode(key.group(1));
+    if (!key.find()) {
+      throw new IOException("there is no PRIVATE KEY in " + file);
     }
-    Matcher traditional = TRADITIONAL_KEY.matcher(text);
-    if (!traditional.find()) {
-      throw new IOException(
-          text.contains("ENCRYPTED")
-              ? "the key in " + file + " has a password"
-              : "there is no PRIVATE KEY in " + file);
-    }
-    try (PEMParser parser = new PEMParser(new StringReader(traditional.group()))) {
-      return ((PEMKeyPair) parser.readObject()).getPrivateKeyInfo().getEncoded();
-    }
-  }
-
-  private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-    byte[] encoded = pkcs8(file);
-    for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
-      try {
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-      } catch (InvalidKeySpecException e) {
-        // The key uses another algorithm. The encoding names it, but Java needs to be told
-        // beforehand.
+    try (PEMParser parser = new PEMParser(new StringReader(text.substring(key.start())))) {
+      Object read = parser.readObject();
+      if (read instanceof PEMEncryptedKeyPair || read instanceof PKCS8EncryptedPrivateKeyInfo) {
+        throw new IOException("the key in " + file + " has a password");
       }
+      return new JcaPEMKeyConverter()
+          .getPrivateKey(
+              read instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) read);
+    } catch (DecoderException e) {
+      throw new IOException("the key in " + file + " is damaged", e);
     }
-    throw new IOException("the key is none of RSA, EC, EdDSA");
   }
 }
