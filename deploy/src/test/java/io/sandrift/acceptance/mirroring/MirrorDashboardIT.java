@@ -67,7 +67,7 @@ class MirrorDashboardIT {
     String token = east.text("#progress pre");
 
     west.open("/mirrors");
-    west.act("pair", "token=\"" + token + "\"", "name=east", "as=west");
+    west.act("pair", "token=" + token, "name=east", "as=west");
 
     west.awaitText("td", "east");
   }

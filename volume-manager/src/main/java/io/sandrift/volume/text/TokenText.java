@@ -3,6 +3,10 @@ package io.sandrift.volume.text;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
@@ -11,7 +15,28 @@ import java.util.zip.CRC32;
  */
 public final class TokenText {
 
+  private static final Pattern FOREIGN = Pattern.compile("[^A-Za-z0-9_-]");
+
   private TokenText() {}
+
+  /**
+   * Returns a whole token, with its prefix, if it has only the characters that tokens have.
+   *
+   * @throws IllegalArgumentException naming the first other character, but nothing of the token
+   */
+  public static String requireAlphabet(String token) {
+    Matcher foreign = FOREIGN.matcher(token);
+    if (foreign.find()) {
+      int character = foreign.group().codePointAt(0);
+      throw new IllegalArgumentException(
+          "the token has the character U+%04X (%s), which no token has; give it without quotes or other text"
+              .formatted(
+                  character,
+                  Objects.toString(Character.getName(character), "unassigned")
+                      .toLowerCase(Locale.ROOT)));
+    }
+    return token;
+  }
 
   public static String encode(byte[] content) {
     ByteBuffer all = ByteBuffer.allocate(content.length + Integer.BYTES);

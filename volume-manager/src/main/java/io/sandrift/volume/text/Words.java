@@ -23,6 +23,11 @@ public final class Words {
     return BLANK_ENDS.matcher(pasted).replaceAll("");
   }
 
+  /** Without any such spaces or line ends. Terminals and mail programs wrap long tokens. */
+  public static String withoutBlanks(String pasted) {
+    return pasted.replaceAll(BLANK, "");
+  }
+
   /** {@code 1 copy}, {@code 2 copies}. */
   public static String counted(long count, String one, String many) {
     return count + " " + (count == 1 ? one : many);

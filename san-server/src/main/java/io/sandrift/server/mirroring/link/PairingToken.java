@@ -2,8 +2,8 @@ package io.sandrift.server.mirroring.link;
 
 import io.sandrift.load.json.Json;
 import io.sandrift.server.mirroring.state.MirrorException;
-import io.sandrift.volume.text.PastedToken;
 import io.sandrift.volume.text.TokenText;
+import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.util.Objects;
 
@@ -25,7 +25,12 @@ record PairingToken(Endpoint endpoint, String secret, boolean testsWayBack) {
    * @throws MirrorException if it is no token; the message doesn't quote it
    */
   static PairingToken parse(String typed) {
-    String text = PastedToken.unwrapped(typed);
+    String text;
+    try {
+      text = TokenText.requireAlphabet(Words.withoutBlanks(typed));
+    } catch (IllegalArgumentException e) {
+      throw MirrorException.invalid("%s", String.valueOf(e.getMessage()));
+    }
     if (!text.startsWith(PREFIX)) {
       throw MirrorException.invalid(
           "this is no pairing token: one begins with %s, and 'sandrift mirror token' prints it at the other site",

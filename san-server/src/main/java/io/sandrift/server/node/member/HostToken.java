@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.volume.files.CertificateAuthorities;
-import io.sandrift.volume.text.PastedToken;
 import io.sandrift.volume.text.TokenText;
+import io.sandrift.volume.text.Words;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
@@ -38,11 +38,11 @@ public record HostToken(
   }
 
   /**
-   * Whether the text has a host token's prefix. It can't be a volume's name, since those have no
-   * underscore.
+   * Whether the text contains a host token's prefix. It can't be a volume's name, since those have
+   * no underscore.
    */
   public static boolean looksLikeToken(String typed) {
-    return PastedToken.unwrapped(typed).startsWith(PREFIX);
+    return Words.withoutBlanks(typed).contains(PREFIX);
   }
 
   /**
@@ -50,7 +50,8 @@ public record HostToken(
    * @throws IllegalArgumentException if it is damaged; the message doesn't quote it
    */
   public static HostToken parse(String typed) {
-    byte[] bytes = TokenText.decode(PastedToken.unwrapped(typed).substring(PREFIX.length()), 1);
+    String text = TokenText.requireAlphabet(Words.withoutBlanks(typed));
+    byte[] bytes = TokenText.decode(text.substring(PREFIX.length()), 1);
     String[] parts = new String(bytes, ISO_8859_1).split("\n", 2);
     List<String> words = List.of(parts[0].split(" "));
     if (parts.length < 2 || words.size() < 4) {

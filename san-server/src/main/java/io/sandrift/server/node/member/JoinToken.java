@@ -1,7 +1,7 @@
 package io.sandrift.server.node.member;
 
-import io.sandrift.volume.text.PastedToken;
 import io.sandrift.volume.text.TokenText;
+import io.sandrift.volume.text.Words;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -34,7 +34,7 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
    * @throws IllegalArgumentException if it is no token; the message doesn't quote it
    */
   public static JoinToken parse(String typed) {
-    String text = PastedToken.unwrapped(typed);
+    String text = TokenText.requireAlphabet(Words.withoutBlanks(typed));
     if (!text.startsWith(PREFIX)) {
       throw new IllegalArgumentException(
           "this is no join token: one begins with "

@@ -24,12 +24,12 @@ class HostTokenTest {
   }
 
   @Test
-  void aTokenInQuotesIsRecognised() {
+  void aTokenInQuotesIsRecognisedAndRefused() {
     HostToken token = new HostToken("db", true, false, CLUSTER, SECRET);
     String quoted = "'" + token.text() + "'";
 
     assertThat(HostToken.looksLikeToken(quoted)).isTrue();
-    assertThat(HostToken.parse(quoted)).isEqualTo(token);
+    assertThatThrownBy(() -> HostToken.parse(quoted)).hasMessageContaining("apostrophe");
   }
 
   @Test

@@ -18,8 +18,9 @@ class JoinTokenTest {
   }
 
   @Test
-  void aTokenInQuotesIsAccepted() {
-    assertThat(JoinToken.parse('"' + token.text() + "\"\n")).isEqualTo(token);
+  void aQuoteIsNamed() {
+    assertThatThrownBy(() -> JoinToken.parse('"' + token.text() + "\"\n"))
+        .hasMessageContaining("quotation mark");
   }
 
   @Test

@@ -3,7 +3,8 @@ package io.sandrift.volume.cli;
 import io.sandrift.volume.files.LocalServer;
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
-import io.sandrift.volume.text.PastedToken;
+import io.sandrift.volume.text.TokenText;
+import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -160,21 +161,23 @@ public final class AdminOption {
     return Optional.of(token);
   }
 
-  /** A user's token, or else the first line: the token in a server's settings may be any text. */
+  /**
+   * The token in the first line. Only a user's token, which has the prefix {@code sdt_}, is
+   * checked: the one in a server's settings may be any text.
+   */
   static String pasted(String text) {
-    return PastedToken.ofUser(text)
-        .orElseGet(() -> TextFile.firstLine(text.replaceFirst("(?i)^\\h*Bearer\\s+", "")).strip());
+    String token = Words.stripped(TextFile.firstLine(text));
+    try {
+      return token.contains("sdt_") ? TokenText.requireAlphabet(token) : token;
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Reads a token from a file that only its owner can read. */
   static String read(Path file) {
     try {
-      SecretFile.requirePrivate(file);
-      String token = pasted(TextFile.read(file));
-      if (token.isEmpty()) {
-        throw new IOException(file + " has no secret in its first line");
-      }
-      return token;
+      return pasted(SecretFile.line(file));
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, "--token-file: " + e.getMessage(), e);
     }

@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli;
 
 import io.sandrift.volume.files.TextFile;
-import io.sandrift.volume.text.PastedToken;
 import io.sandrift.volume.text.TokenText;
+import io.sandrift.volume.text.Words;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ public final class TokenInput {
 
   /** Each kind of token is a prefix such as {@code sdh1_}, and then a {@link TokenText}. */
   private static boolean isCutShort(CharSequence pasted) {
-    String[] parts = PastedToken.unwrapped(pasted.toString()).split("(?<=\\d)[-_]", 2);
+    String[] parts = Words.withoutBlanks(pasted.toString()).split("(?<=\\d)[-_]", 2);
     if (parts.length < 2) {
       return false;
     }

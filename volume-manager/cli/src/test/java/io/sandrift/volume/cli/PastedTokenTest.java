@@ -1,34 +1,32 @@
 package io.sandrift.volume.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PastedTokenTest {
+  private static final String TOKEN = "sdt_" + "a".repeat(43);
+
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "%s%s",
-        "\"%s%s\"\n",
-        "'%s %s'",
-        "\"Bearer %s%s\"",
-        "\u201c%s\u00a0%s\u201d",
-        "Bearer %s%s\n",
-        "%s\r\n  %s\r\n",
-        "bearer\n%s\n%s\nof ann"
-      })
-  void aUsersTokenIsFoundAsItWasPasted(String form) {
-    String head = "sdt_" + "a".repeat(30);
-    String tail = "-".repeat(13);
-    assertThat(AdminOption.pasted(form.formatted(head, tail))).isEqualTo(head + tail);
+  @ValueSource(strings = {"%s", " %s\u00a0\r\n", "%s\nof ann"})
+  void blanksAndLaterLinesAreNoPartOfAToken(String form) {
+    assertThat(AdminOption.pasted(form.formatted(TOKEN))).isEqualTo(TOKEN);
   }
 
-  @Test
-  void aLongerTokenOfTheSettingsIsNotCut() {
-    String token = "sdt_" + "a".repeat(50);
-    assertThat(AdminOption.pasted(token)).isEqualTo(token);
+  @ParameterizedTest
+  @CsvSource({
+    "\"%s\", quotation mark",
+    "\u201c%s\u201d, left double quotation",
+    "Bearer %s, space"
+  })
+  void aCharacterThatNoUsersTokenHasIsNamed(String form, String name) {
+    assertThatThrownBy(() -> AdminOption.pasted(form.formatted(TOKEN)))
+        .hasMessageContaining(name)
+        .hasMessageNotContaining(TOKEN);
   }
 
   @Test

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TokenInput;
-import io.sandrift.volume.text.PastedToken;
+import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -62,7 +62,7 @@ final class MirrorPairCommand implements Runnable {
     ObjectNode request =
         MirrorApi.request()
             .put("name", pair)
-            .put("token", PastedToken.unwrapped(TokenInput.read(token, "sandrift mirror token")))
+            .put("token", Words.withoutBlanks(TokenInput.read(token, "sandrift mirror token")))
             .put("as", localName)
             .put("replace", mayReplace);
     Answer<PairView> paired = shared.api().pair(limits.addTo(addresses.addTo(request)));

@@ -40,8 +40,7 @@ class MirrorCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"\"abc-def\"", "\ufeffabc-def\r\n", "abc\n  -def", "\u201cabc-\u00a0def\u201d"})
+  @ValueSource(strings = {"\ufeffabc-def\r\n", "abc\n  -def", "abc-\u00a0def"})
   void aTokenIsAcceptedAsItWasPasted(String pasted) {
     site.answer("POST /v1/pairs", EAST);
 
