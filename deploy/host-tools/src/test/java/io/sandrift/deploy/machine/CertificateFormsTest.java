@@ -22,6 +22,8 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateFormsTest {
 
@@ -47,6 +49,17 @@ class CertificateFormsTest {
     Path file = Files.writeString(directory.resolve("all"), other + withKey(root));
 
     assertThat(PemFiles.pair(file, file).getPrivateKey()).isEqualTo(keys.getPrivate());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'\n  ', indentation", "'', line breaks"})
+  void aKeyWithOtherLinesThanPemHasIsRefusedWithTheCause(String lineEnd, String cause)
+      throws Exception {
+    Path certificate = Files.writeString(directory.resolve("root"), PemFiles.text(root));
+    Path key = Files.writeString(directory.resolve("key"), withKey(root).replace("\n", lineEnd));
+
+    assertThatThrownBy(() -> PemFiles.pair(certificate, key))
+        .hasMessageContainingAll(key.toString(), cause);
   }
 
   @Test

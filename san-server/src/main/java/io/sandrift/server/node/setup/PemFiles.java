@@ -32,12 +32,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
-import org.bouncycastle.util.encoders.DecoderException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes certificates and keys in PEM format, and builds TLS contexts from them. */
@@ -207,14 +204,19 @@ public final class PemFiles {
     }
     try (PEMParser parser = new PEMParser(new StringReader(text.substring(key.start())))) {
       Object read = parser.readObject();
-      if (read instanceof PEMEncryptedKeyPair || read instanceof PKCS8EncryptedPrivateKeyInfo) {
-        throw new IOException("the key in " + file + " has a password");
+      if (read instanceof PEMKeyPair pair) {
+        return new JcaPEMKeyConverter().getPrivateKey(pair.getPrivateKeyInfo());
+      } else if (read instanceof PrivateKeyInfo info) {
+        return new JcaPEMKeyConverter().getPrivateKey(info);
+      } else if (read == null) {
+        throw new IOException("it has no line breaks");
       }
-      return new JcaPEMKeyConverter()
-          .getPrivateKey(
-              read instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) read);
-    } catch (DecoderException e) {
-      throw new IOException("the key in " + file + " is damaged", e);
+    } catch (IOException e) {
+      throw new IOException(
+          "the key in %s can't be read (%s); expected complete PEM without indentation"
+              .formatted(file, e.getMessage()),
+          e);
     }
+    throw new IOException("the key in " + file + " has a password");
   }
 }
