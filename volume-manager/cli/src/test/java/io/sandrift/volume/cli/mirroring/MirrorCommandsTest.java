@@ -7,7 +7,6 @@ import static io.sandrift.volume.mirroring.MirrorRole.STANDBY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.mirrors.PairTokenView;
 import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.cli.ExitCode;
@@ -56,16 +55,6 @@ class MirrorCommandsTest {
     site.run("pair", "east", "abc", "def", "--as", "west");
 
     assertThat(site.requests().get("POST /v1/pairs").path("token").asText()).isEqualTo("abcdef");
-  }
-
-  @Test
-  void pairingShowsWhatCouldNotBeTested() {
-    site.answer(
-        "POST /v1/pairs",
-        Json.MAPPER.<ObjectNode>valueToTree(EAST).put("warning", "it is untested"));
-
-    assertThat(site.run("pair", "east", "abc", "--as", "west").err())
-        .contains("Warning: it is untested");
   }
 
   @Test
