@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
-import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.api.balance.PlannerView;
 import io.sandrift.volume.api.cluster.ClusterStatusView;
@@ -17,11 +16,10 @@ import io.sandrift.volume.api.monitoring.LoadView;
 import io.sandrift.volume.api.monitoring.ServerLoadView;
 import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,10 +27,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** The demo's HTTP client for one server's admin API. All methods block. */
+/**
+ * The demo's requests to one server's admin API. All methods block, and fail with an {@link
+ * IOException}, like the demo's other steps.
+ */
 record AdminRequests(HostPort admin) {
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
@@ -44,12 +45,8 @@ record AdminRequests(HostPort admin) {
    */
   boolean answers() {
     try {
-      HttpURLConnection request = open("/health/live", PROBE_TIMEOUT);
-      try {
-        return request.getResponseCode() == HttpURLConnection.HTTP_OK;
-      } finally {
-        request.disconnect();
-      }
+      call(client -> client.withTimeout(PROBE_TIMEOUT).get("/health/live"));
+      return true;
     } catch (IOException e) {
       return false;
     }
@@ -66,7 +63,7 @@ record AdminRequests(HostPort admin) {
             .put("sizeBytes", sizeBytes)
             .put("replicas", DemoCluster.REPLICAS);
     properties.forEach((field, value) -> request.set(field, Json.MAPPER.valueToTree(value)));
-    send("POST", "/v1/volumes", request.toString());
+    call(client -> client.post("/v1/volumes", request));
   }
 
   /** Gives a server these directories as disks, in place of its data directory. */
@@ -75,8 +72,11 @@ record AdminRequests(HostPort admin) {
         JsonNodeFactory.instance.objectNode().put("server", server).put("directory", true);
     ArrayNode paths = request.putArray("paths");
     directories.forEach(directory -> paths.add(directory.toString()));
-    send("POST", "/v1/disks", request.toString());
-    send("POST", "/v1/disks/" + server + "/data-dir/drain", "{}");
+    call(client -> client.post("/v1/disks", request));
+    call(
+        client ->
+            client.post(
+                "/v1/disks/" + server + "/data-dir/drain", JsonNodeFactory.instance.objectNode()));
   }
 
   /**
@@ -154,31 +154,13 @@ record AdminRequests(HostPort admin) {
 
   /** The value of a metric without labels. */
   long counter(String metric) throws IOException {
-    return new String(fetch("/metrics"), StandardCharsets.UTF_8)
+    byte[] page = call(client -> client.download("/metrics"));
+    return new String(page, StandardCharsets.UTF_8)
         .lines()
         .filter(line -> line.startsWith(metric + " "))
         .map(line -> (long) Double.parseDouble(line.substring(metric.length())))
         .findFirst()
         .orElseThrow(() -> new IOException(admin + " has no metric " + metric));
-  }
-
-  private <T extends Record> T get(String path, Class<T> type) throws IOException {
-    return AnswerJson.read(get(path), type);
-  }
-
-  private JsonNode get(String path) throws IOException {
-    return Json.MAPPER.readTree(fetch(path));
-  }
-
-  private byte[] fetch(String path) throws IOException {
-    HttpURLConnection request = open(path, RESPONSE_TIMEOUT);
-    try (InputStream answer = request.getInputStream()) {
-      return answer.readAllBytes();
-    } catch (SocketTimeoutException e) {
-      throw silence("GET", path, e);
-    } finally {
-      request.disconnect();
-    }
   }
 
   /** The server that takes the new hosts of this class, if its policy has chosen one. */
@@ -188,48 +170,24 @@ record AdminRequests(HostPort admin) {
   }
 
   void setPolicy(String serviceClass, String json) throws IOException {
-    send("PUT", "/v1/policies/" + serviceClass, json);
+    JsonNode policy = Json.MAPPER.readTree(json);
+    call(client -> client.put("/v1/policies/" + serviceClass, policy));
   }
 
-  private void send(String method, String path, String json) throws IOException {
-    HttpURLConnection request = open(path, RESPONSE_TIMEOUT);
+  private <T extends Record> T get(String path, Class<T> type) throws IOException {
+    return call(client -> client.get(path, type).value());
+  }
+
+  private <T> T call(Function<AdminClient, T> request) throws IOException {
     try {
-      request.setRequestMethod(method);
-      request.setRequestProperty("Content-Type", "application/json");
-      request.setDoOutput(true);
-      request.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
-      if (request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST) {
-        InputStream why =
-            Objects.requireNonNullElse(request.getErrorStream(), InputStream.nullInputStream());
-        throw new IOException(
-            admin
-                + " refuses "
-                + method
-                + " "
-                + path
-                + ": "
-                + new String(why.readAllBytes(), StandardCharsets.UTF_8));
-      }
-    } catch (SocketTimeoutException e) {
-      throw silence(method, path, e);
-    } finally {
-      request.disconnect();
+      return request.apply(AdminClient.plain(admin.toString()).withTimeout(RESPONSE_TIMEOUT));
+    } catch (CommandFailure e) {
+      // The client's advice on a silent server is to start a demo.
+      throw new IOException(
+          e.exitCode() == ExitCode.UNREACHABLE && e.getCause() instanceof IOException cause
+              ? admin + " doesn't answer (" + cause.getMessage() + ")"
+              : admin + ": " + e.getMessage(),
+          e);
     }
-  }
-
-  private IOException silence(String method, String path, IOException cause) {
-    return new IOException(
-        "%s didn't answer %s %s within %d s"
-            .formatted(admin, method, path, RESPONSE_TIMEOUT.toSeconds()),
-        cause);
-  }
-
-  private HttpURLConnection open(String path, Duration limit) throws IOException {
-    HttpURLConnection request =
-        (HttpURLConnection) URI.create("http://" + admin + path).toURL().openConnection();
-    request.setRequestProperty("Accept", "application/json");
-    request.setConnectTimeout((int) limit.toMillis());
-    request.setReadTimeout((int) limit.toMillis());
-    return request;
   }
 }

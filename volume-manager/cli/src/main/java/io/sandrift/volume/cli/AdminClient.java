@@ -43,6 +43,10 @@ public final class AdminClient {
 
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
+  /** The media types of the answers that aren't JSON: ZIP, and Prometheus' text format. */
+  private static final Pattern DOWNLOAD_TYPE =
+      Pattern.compile("application/zip|text/plain; ?version=.*");
+
   /** How many elements of a long list are requested at once; the most that a server returns. */
   static final int MAX_PAGE_SIZE = 5000;
 
@@ -155,6 +159,11 @@ public final class AdminClient {
     return (isPlain ? "http://" : "https://") + typed;
   }
 
+  /** A client for a server that has no TLS and needs no token, such as one of the demo. */
+  public static AdminClient plain(String hostAndPort) {
+    return at("http://" + hostAndPort, null, null);
+  }
+
   /** A client for an address that a token has named, with its own trust. */
   public static AdminClient trusting(String address, String token, SSLSocketFactory tls) {
     return new AdminClient(at(address, token, null).server, token, tls, null, RESPONSE_TIMEOUT, "");
@@ -219,7 +228,7 @@ public final class AdminClient {
   /** What all pages of lists have in common. */
   record Cursor(@Nullable String next) {}
 
-  /** Fetches a ZIP file. */
+  /** Fetches a ZIP file, or the page of metrics. */
   public byte[] download(String path) {
     return exchange("GET", path, null).bytes();
   }
@@ -368,7 +377,8 @@ public final class AdminClient {
         throw refused(status, answer);
       }
       return new Response(
-          answer.length == 0 || "application/zip".equals(connection.getContentType())
+          answer.length == 0
+                  || DOWNLOAD_TYPE.matcher(String.valueOf(connection.getContentType())).matches()
               ? MissingNode.getInstance()
               : Json.MAPPER.readTree(answer),
           answer,
@@ -379,7 +389,8 @@ public final class AdminClient {
           "no TLS connection to " + server + " (" + AdminTls.describe(e) + ")",
           e);
     } catch (IOException e) {
-      if (!(e instanceof ConnectException)) {
+      // A server with TLS ends a plain request at once, so a timeout needs no probe.
+      if (!(e instanceof ConnectException || e instanceof SocketTimeoutException)) {
         requireNoTlsExpected();
       }
       throw new CommandFailure(
