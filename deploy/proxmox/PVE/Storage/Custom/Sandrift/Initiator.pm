@@ -182,11 +182,15 @@ sub _all_sessions ($self, $prefix) {
     return @all;
 }
 
-# An iface of version 0.4 names no owner. Its oldest session tells it, since only that login made the
-# iface known to discoveries.
+# An iface of version 0.4 names no owner, and gets one here. Its oldest session tells it, since only that
+# login made the iface known to discoveries.
 sub _owner_of ($self, $iface) {
-    return $self->{records}->owner_of($iface)
-        // first { $_->{target} =~ $OWN_TARGET } $self->_all_sessions($iface);
+    my $records = $self->{records};
+    if (!$records->owner_of($iface)) {
+        my $oldest = first { $_->{target} =~ $OWN_TARGET } $self->_all_sessions($iface);
+        $records->write_iface($iface, $oldest) if $oldest;
+    }
+    return $records->owner_of($iface);
 }
 
 # Volumes of two clusters may have the same target. A session has no WWID until it is scanned.
@@ -205,11 +209,7 @@ sub _end_session ($self, $path) {
 }
 
 sub _end_sessions ($self, $iface) {
-    my @paths = $self->sessions($iface);
-
-    # Once these have ended, another session would be the oldest.
-    $self->{records}->write_iface($iface, $paths[0]) if @paths && !$self->{records}->owner_of($iface);
-    $self->_end_session($_) for @paths;
+    $self->_end_session($_) for $self->sessions($iface);
     return $self->_remove_records($iface, scalar $self->{records}->owner_of($iface));
 }
 
@@ -217,7 +217,6 @@ sub _end_sessions ($self, $iface) {
 sub _remove_records ($self, $iface, $owner) {
     my $records = $self->{records};
     my @others = map { $_->{target} } $self->_all_sessions($iface);
-    $records->hide_ifaces;
     $records->restore_iface($iface);
     for my $target (grep { $owner && $_ eq $owner->{target} } $records->targets_of($iface)) {
         $self->{host}->run(qw(iscsiadm -m node -T), $target, '-I', $iface, qw(-o delete))

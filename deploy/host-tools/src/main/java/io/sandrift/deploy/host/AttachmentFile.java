@@ -1,5 +1,6 @@
 package io.sandrift.deploy.host;
 
+import java.nio.file.AccessDeniedException;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -50,6 +51,8 @@ final class AttachmentFile {
           Json.readStored(Files.readAllBytes(file), FORMAT_WITH_CLUSTER, Attachment.class));
     } catch (NoSuchFileException e) {
       return Optional.empty();
+    } catch (AccessDeniedException e) {
+      throw e; // The command advises sudo.
     } catch (IOException e) {
       throw new IOException(file + " can't be read: " + e.getMessage(), e);
     }

@@ -47,7 +47,6 @@ final class DetachCommand extends HostVolumeCommand {
     Closeable lock = volume.file.lock();
     try (lock) {
       Attachment attachment = volume.file.require();
-      volume.claim(attachment);
       List<String> snapshots = volume.file.snapshots();
       if (!snapshots.isEmpty()) {
         throw new CommandFailure(

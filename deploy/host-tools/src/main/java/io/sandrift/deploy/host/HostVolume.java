@@ -92,15 +92,21 @@ final class HostVolume {
 
   /** Brings what an earlier version has set up to this version's state. */
   void renew(Attachment attachment) throws IOException {
-    claim(attachment);
-    disks.repairOldRecords();
     boot.renew();
     if (isConnected()) {
       logIn(attachment);
     }
   }
 
-  /** Keeps another volume from being taken for this one, if version 0.4 has attached it. */
+  /**
+   * Converts the iface if release 0.4 has made it, so that no other volume is taken for this one.
+   * Every command begins with this, since a host without the Debian package gets no renewal.
+   */
+  void convertOldIface() throws IOException {
+    file.read().ifPresent(this::claim);
+    disks.repairOldRecords();
+  }
+
   void claim(Attachment attachment) {
     Optional.ofNullable(attachment.login()).ifPresent(login -> disks.claim(key, login));
   }

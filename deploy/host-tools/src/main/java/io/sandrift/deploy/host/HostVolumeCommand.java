@@ -82,7 +82,9 @@ abstract class HostVolumeCommand implements Runnable {
       if (TokenInput.isOmitted(words)) {
         words = List.of(readToken());
       }
-      run(volumes.apply(name()));
+      HostVolume volume = volumes.apply(name());
+volume.convertOldIface();
+run(volume);
     } catch (AccessDeniedException e) {
       throw new CommandFailure(
           ExitCode.DENIED,

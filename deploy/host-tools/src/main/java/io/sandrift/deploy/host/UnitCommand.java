@@ -73,7 +73,6 @@ final class UnitCommand extends HostVolumeCommand {
 
   /** Takes no lock, since 'host detach' holds it while it stops the unit. */
   private static void stop(HostVolume volume) throws IOException {
-    volume.file.read().ifPresent(volume::claim);
     if (volume.boot.isShuttingDown()) {
       volume.abandonIfUnreachable();
     }

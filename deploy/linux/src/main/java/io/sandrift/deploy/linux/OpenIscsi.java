@@ -176,7 +176,6 @@ public final class OpenIscsi implements HostDisks {
    * @param portals its own, in case another cluster's volume of the same name is logged in
    */
   private void removeRecords(String key, Optional<Owner> owner, List<String> portals) {
-    repairOldRecords();
     if (!records.hasIface(key)) {
       return;
     }
@@ -285,7 +284,6 @@ public final class OpenIscsi implements HostDisks {
       // On a new machine, this creates the directory of the ifaces.
       iscsiadm("-m", "iface");
     } else {
-      repairOldRecords();
       records.restoreIface(key);
     }
     records.writeIface(key, login.initiator(), owner);
