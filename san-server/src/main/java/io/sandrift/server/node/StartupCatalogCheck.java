@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.server.hosting.fencing.CacheMarkMigration;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
@@ -83,6 +84,7 @@ record StartupCatalogCheck(
       Optional<String> replacement =
           DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
       DataIdentity.noteVersion(zookeeper, self);
+CacheMarkMigration.run(zookeeper);
       Optional<String> whyOld =
           store.log().isDamaged()
               ? Optional.of(

@@ -171,7 +171,7 @@ public final class CacheMarker {
     CompletableFuture<Void> settled =
         now == CacheMode.WRITE_THROUGH
             ? settleWithoutCache()
-            : marks.generation().thenCompose(generation -> settleWithCache(generation, now));
+            : settleWithCache(now);
     return settled.exceptionallyCompose(
         failure -> timer.after(PAUSE).thenCompose(paused -> settle(attempts - 1)));
   }
@@ -198,37 +198,27 @@ public final class CacheMarker {
   }
 
   /** Leaves the marks of other servers, which may cache even while they seem dead. */
-  private synchronized CompletableFuture<Void> settleWithCache(
-      Optional<String> generation, CacheMode now) {
-    if (generation.isEmpty()) {
-      // This mark covers older servers that don't set marks, in case the cache mode changes after a
-      // power cut.
-      if (status.state() == State.UNMARKED) {
-        beginUse();
-      }
-      return completedFuture(null);
-    }
+  private synchronized CompletableFuture<Void> settleWithCache(CacheMode now) {
     if (status.state() == State.UNUSED) {
       transition(State.UNMARKED);
     }
     return marks
-        .wasFlushedIn(generation.get(), volume.lineage())
-        .thenCompose(was -> was ? completedFuture(null) : flushIn(generation.get(), now))
+        .wasFlushed( volume.lineage())
+        .thenCompose(was -> was ? completedFuture(null) : flushUnmarked(now))
         .thenCompose(known -> formerMarks())
         .thenCompose(former -> flushAndRemove(former.stream().filter(this::isOwn).toList(), now));
   }
 
   /**
-   * Until the flush has succeeded, a placeholder mark covers the writes that were cached before
-   * this generation.
+   * Until the flush has succeeded, a placeholder mark covers the writes whose marks are missing.
    */
-  private CompletableFuture<Void> flushIn(String generation, CacheMode now) {
+  private CompletableFuture<Void> flushUnmarked(CacheMode now) {
     Mark standIn = new Mark(self, UUID.randomUUID().toString());
     return formerMarks()
         .thenCompose(
             former -> former.isEmpty() ? marks.add(volume, standIn) : completedFuture(null))
         .thenCompose(marked -> flushed(now))
-        .thenCompose(done -> marks.noteFlushIn(generation, volume.lineage()));
+        .thenCompose(done -> marks.noteFlush( volume.lineage()));
   }
 
   private CompletableFuture<Void> flushAndRemove(List<Mark> former, CacheMode now) {
@@ -268,11 +258,7 @@ public final class CacheMarker {
     transition(State.UNMARKED);
     return CompletableFuture.anyOf(
         timer.after(CachedWrites.ANSWER_TIMEOUT),
-        marks
-            .generation()
-            .thenCompose(
-                generation ->
-                    generation.isEmpty() ? completedFuture(IoStatus.UNAVAILABLE) : flush.get())
+        flush.get()
             .thenCompose(result -> remove(result == IoStatus.OK ? List.of(last) : List.of()))
             .exceptionally(failure -> null));
   }

@@ -31,14 +31,12 @@ public interface CacheMarks {
   CompletableFuture<?> remove(Volume volume, Mark mark);
 
   /**
-   * Returns the current generation: the id of a period in which all servers set cache marks. Empty
-   * while a server runs a release that doesn't.
+   * Whether the lineage has been flushed since its marks are complete. They aren't after a recovery
+   * of the catalog, which drops them, or after an upgrade from a release that set none.
    */
-  CompletableFuture<Optional<String>> generation();
+  CompletableFuture<Boolean> wasFlushed(VolumeId lineage);
 
-  CompletableFuture<Boolean> wasFlushedIn(String generation, VolumeId lineage);
-
-  CompletableFuture<Void> noteFlushIn(String generation, VolumeId lineage);
+  CompletableFuture<Void> noteFlush(VolumeId lineage);
 
   CompletableFuture<Boolean> isBeingRestored(Volume volume);
 

@@ -23,9 +23,9 @@ import java.util.function.Supplier;
  * write is acknowledged from the cache, and removes the mark after a flush. No flush succeeds
  * before a loss has been recorded.
  *
- * <p>Earlier releases cache writes without a mark. So if a volume's mode allows caching, the
- * absence of marks counts only if the lineage was flushed in the current {@linkplain
- * CacheMarks#generation generation}, a period in which all servers have set marks.
+ * <p>Marks can be missing, as after a recovery of the catalog. So if a volume's mode allows
+ * caching, the absence of marks counts only if the lineage {@linkplain CacheMarks#wasFlushed was
+ * flushed} since.
  */
 public final class CachedWrites {
 
@@ -79,15 +79,7 @@ public final class CachedWrites {
     if (volumes.stream().allMatch(each -> CacheMode.of(each.live()) == CacheMode.WRITE_THROUGH)) {
       return completedFuture(false);
     }
-    VolumeId lineage = volumes.get(0).lineage();
-    return marks
-        .generation()
-        .thenCompose(
-            generation ->
-                generation.isEmpty()
-                    ? completedFuture(false)
-                    : marks.wasFlushedIn(generation.get(), lineage))
-        .thenApply(was -> !was);
+    return marks.wasFlushed(volumes.get(0).lineage()).thenApply(was -> !was);
   }
 
   /**

@@ -23,12 +23,14 @@ import org.apache.zookeeper.KeeperException.Code;
 /**
  * Stores {@link CacheMarks}, the dirty flags of volumes with cached writes, in ZooKeeper.
  *
- * <p>Each lineage (a volume with its snapshots and clones) has a znode that holds the generation in
- * which it was last flushed. A generation is a period in which all servers set such flags; see
- * {@link CacheMarkGeneration}. Below that znode, each volume has a znode whose children are its
+ * <p>Each lineage (a volume with its snapshots and clones) has a znode that says whether it was
+ * {@linkplain #wasFlushed flushed}. Below that znode, each volume has a znode whose children are its
  * marks, named {@code SERVER@ID}.
  */
 public final class CacheMarkZnodes implements CacheMarks {
+
+  /** Release 0.8 writes and expects this text in a cluster whose servers have always set marks. */
+  private static final String FLUSHED = "d41d8cd9-8f00-3204-a980-0998ecf8427e";
 
   private final CuratorFramework zookeeper;
 
@@ -72,19 +74,14 @@ public final class CacheMarkZnodes implements CacheMarks {
   }
 
   @Override
-  public CompletableFuture<Optional<String>> generation() {
-    return CacheMarkGeneration.read(zookeeper);
-  }
-
-  @Override
-  public CompletableFuture<Boolean> wasFlushedIn(String generation, VolumeId lineage) {
+  public CompletableFuture<Boolean> wasFlushed(VolumeId lineage) {
     return ask(zookeeper.getData(), path(lineage))
-        .thenApply(read -> Arrays.equals(generation.getBytes(UTF_8), read.getData()));
+        .thenApply(read -> Arrays.equals(FLUSHED.getBytes(UTF_8), read.getData()));
   }
 
   @Override
-  public CompletableFuture<Void> noteFlushIn(String generation, VolumeId lineage) {
-    return write(path(lineage), generation);
+  public CompletableFuture<Void> noteFlush(VolumeId lineage) {
+    return write(path(lineage), FLUSHED);
   }
 
   @Override

@@ -55,17 +55,12 @@ public final class MemoryMarks implements CacheMarks {
   }
 
   @Override
-  public CompletableFuture<Optional<String>> generation() {
-    return ask(() -> Optional.of("first"));
-  }
-
-  @Override
-  public CompletableFuture<Boolean> wasFlushedIn(String era, VolumeId lineage) {
+  public CompletableFuture<Boolean> wasFlushed(VolumeId lineage) {
     return ask(() -> wasFlushed);
   }
 
   @Override
-  public CompletableFuture<Void> noteFlushIn(String era, VolumeId lineage) {
+  public CompletableFuture<Void> noteFlush(VolumeId lineage) {
     return ask(() -> wasFlushed = true).thenRun(() -> {});
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.fencing;
 
+import java.util.UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -53,16 +54,6 @@ class CacheMarkZnodesTest {
   }
 
   @Test
-  void closingLeavesTheMarkThatStandsForAnEarlierRelease() {
-    CacheMarker marker = open(a, CacheMode.AUTO);
-    await().until(marker::use, mark -> mark != 0);
-
-    marker.close().join();
-
-    assertThat(mayExist()).isTrue();
-  }
-
-  @Test
   void aCacheCountsOnlyFromItsFirstUseUntilItIsIdleAndFlushed() throws Exception {
     start(B);
     CacheMarker marker = open(b, CacheMode.AUTO);
@@ -82,9 +73,8 @@ class CacheMarkZnodesTest {
   void anEarlierReleaseMayHaveCachedUntilTheNextFlushAfterItsUpgrade() throws Exception {
     start(B);
     open(a, CacheMode.AUTO);
+    runEarlierRelease(B);
 
-    ENSEMBLE.client().setData().forPath(ClusterVersions.termPath(B), new byte[0]);
-    assertThat(a.mayExist(List.of(cached)).join()).isTrue();
     start(B);
     assertThat(a.mayExist(List.of(cached)).join()).isTrue();
 
@@ -92,6 +82,38 @@ class CacheMarkZnodesTest {
     start(B);
     start(new ServerId("added"));
     assertThat(a.mayExist(List.of(cached)).join()).isFalse();
+  }
+
+  @Test
+  void anEarlierReleaseThatDoesNotReturnCountsOnce() throws Exception {
+    start(B);
+    open(a, CacheMode.AUTO);
+    runEarlierRelease(B);
+
+    start(new ServerId("a"));
+    assertThat(a.mayExist(List.of(cached)).join()).isTrue();
+
+    open(a, CacheMode.AUTO);
+    start(new ServerId("a"));
+    assertThat(a.mayExist(List.of(cached)).join()).isFalse();
+  }
+
+  @Test
+  void marksThatARecoveryHasDroppedStillCount() throws Exception {
+    cacheAt(a);
+
+    ENSEMBLE.client().delete().deletingChildrenIfNeeded().forPath(ZnodeTree.CACHED.path());
+
+    assertThat(a.mayExist(List.of(cached)).join()).isTrue();
+  }
+
+  @Test
+  void aFlushIsNotedAsRelease08NotesIt() throws Exception {
+    open(a, CacheMode.AUTO);
+
+    assertThat(ENSEMBLE.client().getData().forPath(CacheMarkZnodes.path(cached.id())))
+        .asString()
+        .isEqualTo(UUID.nameUUIDFromBytes(new byte[0]).toString());
   }
 
   @Test
@@ -188,6 +210,11 @@ class CacheMarkZnodesTest {
         .creatingParentsIfNeeded()
         .forPath(ZnodeTree.DATA.path() + "/" + server);
     ClusterVersions.note(ENSEMBLE.client(), server);
+    CacheMarkMigration.run(ENSEMBLE.client());
+  }
+
+  private static void runEarlierRelease(ServerId server) throws Exception {
+    ENSEMBLE.client().setData().forPath(ClusterVersions.termPath(server), new byte[0]);
   }
 
   private void cacheAt(CachedWrites server) {
