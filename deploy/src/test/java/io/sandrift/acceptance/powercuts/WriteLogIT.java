@@ -38,8 +38,7 @@ class WriteLogIT {
       throws Exception {
     byte[] block = new byte[4096];
     new Random(1).nextBytes(block);
-    // Settings that an earlier version has needed stay accepted.
-    try (RunningCluster cluster = RunningCluster.start(2, directory, "--store-mark-ahead", "4GiB");
+    try (RunningCluster cluster = RunningCluster.start(2, directory);
         Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {
       Path disk = Files.createDirectories(directory.resolve("disks/d1"));
       Server withDisk = cluster.join("server-3", "--store-disks", disk.getParent().toString());

@@ -379,13 +379,6 @@ public final class ServerSettings {
           Duration.ofSeconds(15),
           "Writes that outrun the disk are slowed to its pace before a flush would take this long.");
 
-  public static final Setting<Long> STORE_MARK_AHEAD =
-      declare(
-          "store.mark-ahead",
-          SettingType.size(512L << 20, 256L << 30),
-          512L << 20,
-          "Has no effect, since each disk has a write log. It is accepted so that older files of settings work.");
-
   public static final Setting<String> STORE_REPLACES =
       declare(
           "store.replaces",
