@@ -88,7 +88,6 @@ final class AttachCommand extends HostVolumeCommand {
     try (lock) {
       Optional<Attachment> earlier = volume.file.read();
       earlier.ifPresent(volume::requireOwn);
-      earlier.ifPresent(volume::claim);
       String point = mountPoint(volume, earlier.map(Attachment::mountPoint).orElse(""));
       HostVolume.State before = volume.state(point);
       Attachment attachment =

@@ -103,12 +103,8 @@ final class HostVolume {
    * Every command begins with this, since a host without the Debian package gets no renewal.
    */
   void convertOldIface() throws IOException {
-    file.read().ifPresent(this::claim);
+    file.read().map(Attachment::login).ifPresent(login -> disks.claim(key, login));
     disks.repairOldRecords();
-  }
-
-  void claim(Attachment attachment) {
-    Optional.ofNullable(attachment.login()).ifPresent(login -> disks.claim(key, login));
   }
 
   boolean isOfAnotherMachine(Attachment attachment) {
