@@ -9,6 +9,7 @@ import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Program;
 import java.nio.file.Path;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,16 +90,21 @@ class ReleasedClusterIT {
   }
 
   @Test
-  void anEncryptedIncrementalBackupIsRestored() throws Exception {
+  void anEncryptedIncrementalBackupIsRestoredAndContinued() throws Exception {
     assumeTrue(release.hasBackupTargets());
+    run("backup target remove vault");
     run(
-        "backup target add moved file://%s --key-file %s --read-only"
+        "backup target add moved file://%s --key-file %s"
             .formatted(directory.resolve("backups"), directory.resolve("backups.key")));
 
     run("backup restore moved saved --as restored");
+    run("backup create saved --to moved");
+    run("backup restore moved saved --as continued");
 
-    run("access open restored");
-    Layer.assertHolds(cluster.url("restored"), Layer.FIRST, Layer.THIRD);
+    for (String volume : List.of("restored", "continued")) {
+      run("access open " + volume);
+      Layer.assertHolds(cluster.url(volume), Layer.FIRST, Layer.THIRD);
+    }
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import io.sandrift.volume.partition.PartitionMap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -64,13 +65,15 @@ public record BackupContext(
         .orElseThrow(() -> BackupException.conflict("volume '" + part.name() + "' was deleted"));
   }
 
-  /** Blocks. */
-  LossCount losses(Volume volume) {
+  /**
+   * How often the volume's lineage may have lost data; see {@link PartitionMap#losses}. After a
+   * loss, a snapshot's content may have changed, and no list of changed blocks shows that. So a
+   * transfer is incremental only if the number that it has stored equals this one. Release 0.2
+   * stored a hash of 48 bits, which is above any count. Blocks on ZooKeeper.
+   */
+  long losses(Volume volume) {
     catalogCache.catchUp();
-    return catalogCache
-        .map(volume.lineage())
-        .map(map -> LossCount.read(zookeeper, map.unpack()))
-        .orElse(LossCount.of(0));
+    return countedLosses(volume);
   }
 
   /** {@link LossCount#count} from the copy in memory. */

@@ -103,7 +103,8 @@ public record BackupJob(
    * The position from which a transfer resumes.
    *
    * @param snapshot the number of the snapshot that a backup reads
-   * @param losses the volume's {@link LossCount} when the transfer began
+   * @param losses the volume's {@linkplain BackupContext#losses count of losses} when the transfer
+   *     began
    * @param incremental whether only differences are transferred
    * @param top a backup's tree so far
    * @param skipped the damaged pieces that a restore has left out

@@ -134,7 +134,7 @@ public final class Backups implements AutoCloseable {
    * Accepts a volume as it is after a loss of data, and begins the backups that tell its standbys.
    */
   public List<BackupJob> acceptLoss(Volume volume, String by) {
-    long losses = host.losses(volume).count();
+    long losses = host.losses(volume);
     String id = volume.id().toString();
     Lineages lineages = host.snapshots().lineages();
     MarkRules.require(volume.name(), host.imports().read(volume.id()), MarkRules.Action.COPY);

@@ -284,8 +284,8 @@ final class CreateBackupTask implements BackupJobTask {
       VolumePieces pieces = new VolumePieces(io, volume, false);
       ObjectId top = send(control, target, registration, part, volume, snapshot, pieces, threads);
       long stored = Objects.requireNonNull(current(control, part).checkpoint()).losses();
-      LossCount losses = host.losses(volume);
-      if (!losses.isUnchangedSince(stored)) {
+      long losses = host.losses(volume);
+      if (losses != stored) {
         throw new RetryJobException(
             "the backup begins again, because the volume may have lost data");
       }
@@ -338,9 +338,7 @@ final class CreateBackupTask implements BackupJobTask {
           status ->
               root.followsLoss()
                   ? status.adopting(-1, coverage.rules().toList())
-                  : status
-                      .adopting(losses.count(), coverage.rules().toList())
-                      .accepting(losses.count()));
+                  : status.adopting(losses, coverage.rules().toList()).accepting(losses));
       if (isMarkedUnverified(target, name)) {
         sent.repair(root);
       }
@@ -387,11 +385,11 @@ final class CreateBackupTask implements BackupJobTask {
    * See {@link BackupRoot.Descent#beforeLoss}. The backups tell if the cluster has forgotten the
    * target.
    */
-  static String beforeLoss(BackupRoot previous, BackupStatus status, LossCount losses) {
+  static String beforeLoss(BackupRoot previous, BackupStatus status, long losses) {
     boolean hasLoss =
         status.notes().losses() == null
-            ? previous.followsLoss() || losses.hasRisenSince(previous.losses())
-            : status.hasLoss(losses.count());
+            ? previous.followsLoss() || losses > previous.losses()
+            : status.hasLoss(losses);
     return hasLoss ? lastIntact(previous) : "";
   }
 
@@ -451,10 +449,10 @@ final class CreateBackupTask implements BackupJobTask {
         base == null
             ? PieceRanges.NONE
             : tables.status(target.name(), base.name().volume()).damageOf(base.name().id());
-    LossCount losses = host.losses(volume);
+    long losses = host.losses(volume);
     // After a loss, as by a replaced disk, the base's snapshot may no longer equal its backup.
     SnapshotPoint since =
-        base == null || damaged.hasAny() || !losses.isUnchangedSince(base.losses())
+        base == null || damaged.hasAny() || losses != base.losses()
             ? null
             : snapshotOf(base, volume);
     BackupJob.Checkpoint saved = part.checkpoint();
@@ -463,7 +461,7 @@ final class CreateBackupTask implements BackupJobTask {
             ? saved
             : new BackupJob.Checkpoint(
                 snapshot.number(),
-                losses.count(),
+                losses,
                 since != null,
                 since == null ? null : Objects.requireNonNull(base).top(),
                 0,
@@ -501,8 +499,8 @@ final class CreateBackupTask implements BackupJobTask {
   }
 
   /** What was read before a loss of data must not be joined with what is read after it. */
-  static boolean canContinue(BackupJob.Checkpoint saved, LossCount losses, boolean knowsChanges) {
-    return losses.isUnchangedSince(saved.losses()) && (knowsChanges || !saved.incremental());
+  static boolean canContinue(BackupJob.Checkpoint saved, long losses, boolean knowsChanges) {
+    return losses == saved.losses() && (knowsChanges || !saved.incremental());
   }
 
   /** The snapshot that a backup of this volume was made from, if it still exists. */

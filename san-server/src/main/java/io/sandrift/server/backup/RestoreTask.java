@@ -214,7 +214,7 @@ final class RestoreTask implements BackupJobTask {
 
       Lineage written = host.snapshots().lineages().read(volume.lineage());
       requireClosed(control.job(), part);
-      if (!host.losses(volume).isUnchangedSince(start.losses())) {
+      if (host.losses(volume) != start.losses()) {
         throw new RetryJobException("the whole volume is compared, because it may have lost data");
       }
       damage.set(written, volume.id(), root.followsLoss() || skipped.hasAny());
@@ -226,16 +226,16 @@ final class RestoreTask implements BackupJobTask {
   static BackupJob.Checkpoint start(
       BackupJob.@Nullable Checkpoint saved,
       Standby.@Nullable Applied applied,
-      LossCount losses,
+      long losses,
       BooleanSupplier isUnchanged) {
-    if (saved != null && losses.isUnchangedSince(saved.losses())) {
+    if (saved != null && losses == saved.losses()) {
       return saved;
     }
     boolean isIncremental =
         saved == null
-            && (applied == null || losses.isUnchangedSince(applied.losses()))
+            && (applied == null || losses == applied.losses())
             && isUnchanged.getAsBoolean();
-    return new BackupJob.Checkpoint(0, losses.count(), isIncremental, null, 0, PieceRanges.NONE);
+    return new BackupJob.Checkpoint(0, losses, isIncremental, null, 0, PieceRanges.NONE);
   }
 
   /** Whether the volume still equals the backup that it got last, or is empty if it got none. */

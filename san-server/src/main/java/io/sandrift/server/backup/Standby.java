@@ -63,7 +63,8 @@ public record Standby(
   /**
    * A backup, and the local snapshot that equals it.
    *
-   * @param losses the {@link LossCount} under which the two are equal
+   * @param losses the {@linkplain BackupContext#losses count of losses} under which the two are
+   *     equal
    * @param sequence the backup's; 0 if version 0.2 applied it
    * @param group the sources that were backed up together; empty if it was alone
    */
@@ -104,8 +105,8 @@ public record Standby(
   }
 
   /** Whether it may differ from its backup. A promotion that has begun must be able to end. */
-  boolean isInDoubt(LossCount losses) {
-    return !promoting && applied != null && !losses.isUnchangedSince(applied.losses());
+  boolean isInDoubt(long losses) {
+    return !promoting && applied != null && losses != applied.losses();
   }
 
   boolean wasUnreadable() {

@@ -1,6 +1,5 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.hosting.fencing.CacheMarkMigration;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
@@ -8,6 +7,7 @@ import io.sandrift.server.disks.DiskCatalogBackups;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.disks.DiskRegistry;
+import io.sandrift.server.hosting.fencing.CacheMarkMigration;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.SetupException;
@@ -84,7 +84,7 @@ record StartupCatalogCheck(
       Optional<String> replacement =
           DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
       DataIdentity.noteVersion(zookeeper, self);
-CacheMarkMigration.run(zookeeper);
+      CacheMarkMigration.run(zookeeper);
       Optional<String> whyOld =
           store.log().isDamaged()
               ? Optional.of(

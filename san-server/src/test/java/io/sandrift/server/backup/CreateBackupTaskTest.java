@@ -18,8 +18,8 @@ class CreateBackupTaskTest {
     BackupJob.Checkpoint halfway =
         new BackupJob.Checkpoint(1, 7, false, null, 50, PieceRanges.NONE);
 
-    assertThat(CreateBackupTask.canContinue(halfway, LossCount.of(7), false)).isTrue();
-    assertThat(CreateBackupTask.canContinue(halfway, LossCount.of(8), false)).isFalse();
+    assertThat(CreateBackupTask.canContinue(halfway, 7, false)).isTrue();
+    assertThat(CreateBackupTask.canContinue(halfway, 8, false)).isFalse();
   }
 
   @Test
@@ -44,23 +44,19 @@ class CreateBackupTaskTest {
     BackupRoot whole = StandbyTest.backup("v", 1, 0, "");
     BackupRoot marked = StandbyTest.backup("v", 2, 0, "1");
 
-    assertThat(CreateBackupTask.beforeLoss(whole, status, LossCount.of(7))).isEmpty();
-    assertThat(CreateBackupTask.beforeLoss(whole, status, LossCount.of(8))).isEqualTo("1");
-    assertThat(CreateBackupTask.beforeLoss(marked, status, LossCount.of(8))).isEqualTo("1");
-    assertThat(CreateBackupTask.beforeLoss(marked, status.accepting(8), LossCount.of(8))).isEmpty();
+    assertThat(CreateBackupTask.beforeLoss(whole, status, 7)).isEmpty();
+    assertThat(CreateBackupTask.beforeLoss(whole, status, 8)).isEqualTo("1");
+    assertThat(CreateBackupTask.beforeLoss(marked, status, 8)).isEqualTo("1");
+    assertThat(CreateBackupTask.beforeLoss(marked, status.accepting(8), 8)).isEmpty();
   }
 
   @Test
   void aLossOutlivesTheRemovalOfItsTarget() {
     BackupStatus forgotten = BackupStatus.empty("nas", "v");
 
-    assertThat(
-            CreateBackupTask.beforeLoss(
-                StandbyTest.backup("v", 1, 0, ""), forgotten, LossCount.of(8)))
+    assertThat(CreateBackupTask.beforeLoss(StandbyTest.backup("v", 1, 0, ""), forgotten, 8))
         .isEqualTo("1");
-    assertThat(
-            CreateBackupTask.beforeLoss(
-                StandbyTest.backup("v", 2, 0, "1"), forgotten, LossCount.of(7)))
+    assertThat(CreateBackupTask.beforeLoss(StandbyTest.backup("v", 2, 0, "1"), forgotten, 7))
         .isEqualTo("1");
   }
 }

@@ -6,12 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.node.setup.DataIdentity;
-import io.sandrift.server.recovery.CatalogPaths;
-import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
-import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
@@ -19,7 +16,6 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.PartitionState;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
@@ -39,9 +35,6 @@ class LossCountTest {
   private static final ServerId B = new ServerId("b");
   private static final VolumeName DB = new VolumeName("db");
   private static final UUID FIRST = new UUID(0, 1);
-
-  /** What version 0.2 stores for this volume. */
-  private static final long STAMP = 0xf3e7f81d0e65L;
 
   private final CuratorFramework zookeeper = ENSEMBLE.client();
   private final PartitionMaps maps = new PartitionMaps(zookeeper);
@@ -65,21 +58,20 @@ class LossCountTest {
 
   @Test
   void aReplacedDirectoryCountsAlthoughTheVolumeIsClosed() throws Exception {
-    long before = read().count();
+    long before = losses();
 
     start(A, UUID.randomUUID());
 
-    assertThat(read().hasRisenSince(before)).isTrue();
-    assertThat(read().isUnchangedSince(before)).isFalse();
+    assertThat(losses()).isGreaterThan(before);
   }
 
   @Test
   void theDirectoryOfAnotherServerDoesNotCount() throws Exception {
-    long before = read().count();
+    long before = losses();
 
     start(B, UUID.randomUUID());
 
-    assertThat(read().isUnchangedSince(before)).isTrue();
+    assertThat(losses()).isEqualTo(before);
   }
 
   @Test
@@ -91,32 +83,6 @@ class LossCountTest {
     assertThat(RestoreDetection.RULES.withoutOldCopy(replicated, A).losses()).isZero();
   }
 
-  @Test
-  void theStampOfAnEarlierVersionStillStandsForTheCount() {
-    assertThat(read().isUnchangedSince(STAMP)).isTrue();
-    assertThat(read().hasRisenSince(STAMP)).isFalse();
-    assertThat(read().count()).isZero();
-  }
-
-  @Test
-  void aStampThatHasReturnedToItsOldValueProvesNothing() throws Exception {
-    for (UUID directory : List.of(UUID.randomUUID(), FIRST)) {
-      replaceWithoutCounting(directory);
-    }
-
-    assertThat(read().isUnchangedSince(STAMP)).isFalse();
-  }
-
-  @Test
-  void aStampProvesNothingAfterARecoveryOfTheCatalog() throws Exception {
-    zookeeper
-        .create()
-        .creatingParentsIfNeeded()
-        .forPath(CatalogPaths.IDENTITY, new ClusterIdentity(FIRST, 2, 1).encode());
-
-    assertThat(read().isUnchangedSince(STAMP)).isFalse();
-  }
-
   private void start(ServerId server, UUID directory) throws Exception {
     DataIdentity.verify(
         zookeeper,
@@ -125,14 +91,7 @@ class LossCountTest {
         new SettingsReader().flag(ServerSettings.STORE_REPLACES, FIRST.toString()).conclude());
   }
 
-  private void replaceWithoutCounting(UUID directory) throws Exception {
-    zookeeper
-        .setData()
-        .forPath(
-            DeletionMarks.SERVERS + "/a", directory.toString().getBytes(StandardCharsets.UTF_8));
-  }
-
-  private LossCount read() {
-    return LossCount.read(zookeeper, maps.find(DB).orElseThrow());
+  private long losses() {
+    return maps.find(DB).orElseThrow().losses();
   }
 }

@@ -15,8 +15,8 @@ class RestoresTest {
         new Standby.Applied("1", Instant.EPOCH, null, "backup-1", 7, 1, List.of());
     Standby standby = new Standby(VolumeId.random(), "nas", "db", "1").withApplied(applied);
 
-    assertThat(standby.isInDoubt(LossCount.of(7))).isFalse();
-    assertThat(standby.isInDoubt(LossCount.of(8))).isTrue();
-    assertThat(standby.beingPromoted().isInDoubt(LossCount.of(8))).isFalse();
+    assertThat(standby.isInDoubt(7)).isFalse();
+    assertThat(standby.isInDoubt(8)).isTrue();
+    assertThat(standby.beingPromoted().isInDoubt(8)).isFalse();
   }
 }

@@ -48,17 +48,23 @@ class StandbyTest {
   @Test
   void aRestoreComparesAllAgainAfterALoss() {
     var saved = new BackupJob.Checkpoint(0, 7, true, null, 100, PieceRanges.NONE);
-    assertThat(RestoreTask.start(saved, null, LossCount.of(7), () -> true)).isEqualTo(saved);
-    assertThat(RestoreTask.start(saved, null, LossCount.of(8), () -> true))
+    assertThat(RestoreTask.start(saved, null, 7, () -> true)).isEqualTo(saved);
+    assertThat(RestoreTask.start(saved, null, 8, () -> true))
         .isEqualTo(new BackupJob.Checkpoint(0, 8, false, null, 0, PieceRanges.NONE));
   }
 
   @Test
+  void aStandbyWithTheStampOfRelease02IsComparedWhole() {
+    var stamped =
+        new Standby.Applied("5", Instant.EPOCH, null, "backup-5", 0xf3e7f81d0e65L, 0, List.of());
+
+    assertThat(RestoreTask.start(null, stamped, 0, () -> true).incremental()).isFalse();
+  }
+
+  @Test
   void aStandbyTakesNoIncrementAfterALoss() {
-    assertThat(RestoreTask.start(null, APPLIED, LossCount.of(7), () -> true).incremental())
-        .isTrue();
-    assertThat(RestoreTask.start(null, APPLIED, LossCount.of(8), () -> true).incremental())
-        .isFalse();
+    assertThat(RestoreTask.start(null, APPLIED, 7, () -> true).incremental()).isTrue();
+    assertThat(RestoreTask.start(null, APPLIED, 8, () -> true).incremental()).isFalse();
   }
 
   @Test

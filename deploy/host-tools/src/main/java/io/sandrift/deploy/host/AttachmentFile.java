@@ -1,6 +1,5 @@
 package io.sandrift.deploy.host;
 
-import java.nio.file.AccessDeniedException;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -8,6 +7,7 @@ import io.sandrift.volume.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -83,8 +83,8 @@ abstract class HostVolumeCommand implements Runnable {
         words = List.of(readToken());
       }
       HostVolume volume = volumes.apply(name());
-volume.convertOldIface();
-run(volume);
+      volume.convertOldIface();
+      run(volume);
     } catch (AccessDeniedException e) {
       throw new CommandFailure(
           ExitCode.DENIED,

@@ -169,9 +169,7 @@ public final class CacheMarker {
       return completedFuture(null);
     }
     CompletableFuture<Void> settled =
-        now == CacheMode.WRITE_THROUGH
-            ? settleWithoutCache()
-            : settleWithCache(now);
+        now == CacheMode.WRITE_THROUGH ? settleWithoutCache() : settleWithCache(now);
     return settled.exceptionallyCompose(
         failure -> timer.after(PAUSE).thenCompose(paused -> settle(attempts - 1)));
   }
@@ -203,7 +201,7 @@ public final class CacheMarker {
       transition(State.UNMARKED);
     }
     return marks
-        .wasFlushed( volume.lineage())
+        .wasFlushed(volume.lineage())
         .thenCompose(was -> was ? completedFuture(null) : flushUnmarked(now))
         .thenCompose(known -> formerMarks())
         .thenCompose(former -> flushAndRemove(former.stream().filter(this::isOwn).toList(), now));
@@ -218,7 +216,7 @@ public final class CacheMarker {
         .thenCompose(
             former -> former.isEmpty() ? marks.add(volume, standIn) : completedFuture(null))
         .thenCompose(marked -> flushed(now))
-        .thenCompose(done -> marks.noteFlush( volume.lineage()));
+        .thenCompose(done -> marks.noteFlush(volume.lineage()));
   }
 
   private CompletableFuture<Void> flushAndRemove(List<Mark> former, CacheMode now) {
@@ -258,7 +256,8 @@ public final class CacheMarker {
     transition(State.UNMARKED);
     return CompletableFuture.anyOf(
         timer.after(CachedWrites.ANSWER_TIMEOUT),
-        flush.get()
+        flush
+            .get()
             .thenCompose(result -> remove(result == IoStatus.OK ? List.of(last) : List.of()))
             .exceptionally(failure -> null));
   }

@@ -7,7 +7,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

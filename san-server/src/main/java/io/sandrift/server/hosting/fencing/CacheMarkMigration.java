@@ -1,23 +1,15 @@
 package io.sandrift.server.hosting.fencing;
 
-import io.sandrift.volume.catalog.Znodes;
-import java.util.stream.Collectors;
-import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.ensemble.ZnodeTree;
-import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.volume.catalog.DeletionMarks;
-import java.util.HashMap;
+import io.sandrift.volume.catalog.Znodes;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 

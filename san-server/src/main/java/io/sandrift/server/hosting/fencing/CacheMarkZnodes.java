@@ -15,7 +15,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException.Code;
@@ -24,8 +23,8 @@ import org.apache.zookeeper.KeeperException.Code;
  * Stores {@link CacheMarks}, the dirty flags of volumes with cached writes, in ZooKeeper.
  *
  * <p>Each lineage (a volume with its snapshots and clones) has a znode that says whether it was
- * {@linkplain #wasFlushed flushed}. Below that znode, each volume has a znode whose children are its
- * marks, named {@code SERVER@ID}.
+ * {@linkplain #wasFlushed flushed}. Below that znode, each volume has a znode whose children are
+ * its marks, named {@code SERVER@ID}.
  */
 public final class CacheMarkZnodes implements CacheMarks {
 
