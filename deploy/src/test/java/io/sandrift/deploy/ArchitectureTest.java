@@ -66,6 +66,11 @@ class ArchitectureTest {
   }
 
   @ArchTest
+  static void theServerSetsNoCallbackAfterConstruction(JavaClasses classes) {
+    LateCallbacks.assertOnlyListedFieldsAre(classes);
+  }
+
+  @ArchTest
   static final ArchRule packagesHaveNoCycles =
       slices().matching("io.sandrift.(**)").should().beFreeOfCycles();
 

@@ -9,6 +9,7 @@ import io.sandrift.server.distribution.policy.AllocationRequest;
 import io.sandrift.server.distribution.policy.BalancingPolicy;
 import io.sandrift.server.distribution.policy.IntakePolicy;
 import io.sandrift.server.distribution.policy.IntakeState;
+import io.sandrift.server.distribution.policy.PolicyInputs;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import io.sandrift.server.distribution.policy.SessionMove;
 import java.time.Instant;
@@ -45,7 +46,7 @@ final class PolicyRunner {
     this.hasMaster = hasMaster;
     this.service = service;
     this.random = random;
-    this.master = spec.create(random.split());
+    this.master = spec.create(inputs(random));
     if (master instanceof IntakePolicy intake) {
       intake.assume(IntakeState.initial(service));
     }
@@ -63,7 +64,7 @@ final class PolicyRunner {
     AllocationPolicy policy =
         hasMaster
             ? master
-            : local.computeIfAbsent(request.reached(), id -> spec.create(random.split()));
+            : local.computeIfAbsent(request.reached(), id -> spec.create(inputs(random)));
     return policy.allocate(request, view, now);
   }
 
@@ -94,5 +95,10 @@ final class PolicyRunner {
         return;
       }
     }
+  }
+
+  /** The simulated servers have no zones, and none is starved. */
+  private static PolicyInputs inputs(SplittableRandom random) {
+    return new PolicyInputs(random.split(), server -> "", server -> false);
   }
 }

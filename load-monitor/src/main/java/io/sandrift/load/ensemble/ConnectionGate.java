@@ -7,11 +7,12 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.HostProvider;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,11 +44,13 @@ public final class ConnectionGate {
     ZooKeeper open(HostProvider host) throws IOException;
   }
 
-  private volatile @Nullable Check check;
+  private final Supplier<Optional<Check>> check;
 
-  /** Checks all later attempts. Until this call, the gate is open. */
-  public void guardBy(Check next) {
-    check = next;
+  /**
+   * @param check asked at each attempt; the gate is open while it is empty
+   */
+  public ConnectionGate(Supplier<Optional<Check>> check) {
+    this.check = check;
   }
 
   /**
@@ -58,7 +61,7 @@ public final class ConnectionGate {
       @Override
       public InetSocketAddress next(long spinDelay) {
         InetSocketAddress host = hosts.next(spinDelay);
-        Check now = check;
+        Check now = check.get().orElse(null);
         if (now == null) {
           return host;
         }

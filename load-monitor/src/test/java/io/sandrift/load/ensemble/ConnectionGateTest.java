@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +24,8 @@ class ConnectionGateTest {
   @Test
   void aRequestWaitsUntilTheCheckHasPassedWithTheClientsOwnRights() throws Exception {
     Identity user = new Identity(Identity.Scheme.DIGEST, "sandrift", "a password");
-    ConnectionGate gate = new ConnectionGate();
+    AtomicReference<ConnectionGate.Check> check = new AtomicReference<>();
+    ConnectionGate gate = new ConnectionGate(() -> Optional.ofNullable(check.get()));
     AtomicInteger checks = new AtomicInteger();
     AtomicBoolean isCurrent = new AtomicBoolean();
     AtomicBoolean wasReached = new AtomicBoolean();
@@ -31,7 +34,7 @@ class ConnectionGateTest {
             new Ensemble(server.getConnectString(), null, user, false).client(LIMIT, gate)) {
       client.start();
       client.create().forPath("/closed", new byte[0]);
-      gate.guardBy(
+      check.set(
           probe -> {
             wasReached.compareAndSet(false, probe.getData("/closed", false, null).length > 0);
             checks.incrementAndGet();

@@ -2,6 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
+import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -48,18 +49,32 @@ public final class LineageGates {
   private boolean hasSuspended;
 
   /**
+   * Reads the lineage's records in ZooKeeper, as of each call or later. Neither function blocks.
+   *
+   * @param logins reads the valid logins, with a deadline. The gates do that occasionally, so that
+   *     they can forget nexuses that have left
+   * @param lineage reads the branches and snapshot points
+   */
+  public record Records(
+      Supplier<CompletableFuture<ValidLogins>> logins,
+      Supplier<CompletableFuture<Lineage>> lineage) {}
+
+  /**
    * @param store holds the data; it gets requests only for partitions that are served here
    * @param map the current map; see {@link #follow}
    */
-  public LineageGates(ServerId self, StripeLayout layout, Stage store, PartitionMap map) {
+  public LineageGates(
+      ServerId self, StripeLayout layout, Stage store, PartitionMap map, Records records) {
     this.self = self;
     this.layout = layout;
     this.partitions = new PartitionGates(layout, map.version(), store);
     this.afterNexusGates = partitions;
     this.newest = map;
-    this.lineage = new SnapshotGate(map.volume(), request -> afterNexusGates.submit(request));
+    this.lineage =
+        new SnapshotGate(
+            map.volume(), request -> afterNexusGates.submit(request), records.lineage());
     this.deadlines = new DeadlineGate(layout, DeadlineClock.SYSTEM, lineage);
-    this.nexuses = new NexusGates(deadlines);
+    this.nexuses = new NexusGates(deadlines, records.logins());
     follow(map);
   }
 
@@ -181,16 +196,6 @@ public final class LineageGates {
    */
   public CompletableFuture<Void> admitOnly(ValidLogins valid) {
     return nexuses.admitOnly(valid);
-  }
-
-  /**
-   * Sets how the gates read the valid logins. They do that occasionally, so that they can forget
-   * nexuses that have left.
-   *
-   * @param fresh reads the logins as of the call or later; it doesn't block, and has a deadline
-   */
-  public void readLoginsBy(Supplier<CompletableFuture<ValidLogins>> fresh) {
-    nexuses.readLoginsBy(fresh);
   }
 
   /**

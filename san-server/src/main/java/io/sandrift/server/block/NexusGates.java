@@ -37,6 +37,7 @@ final class NexusGates {
   static final int READ_AFTER = 1024;
 
   private final Stage next;
+  private final Supplier<CompletableFuture<ValidLogins>> source;
   private final Map<String, NexusGate> open = new HashMap<>();
   private final LinkedHashMap<String, Long> left = new LinkedHashMap<>();
 
@@ -46,13 +47,15 @@ final class NexusGates {
   private long floor;
   private boolean isRetired;
   private @Nullable ValidLogins logins;
-  private @Nullable Supplier<CompletableFuture<ValidLogins>> source;
+
   private boolean isReading;
 
   /**
    * @param next the stage behind the gates
+   * @param source see {@link LineageGates.Records#logins}
    */
-  NexusGates(Stage next) {
+  NexusGates(Stage next, Supplier<CompletableFuture<ValidLogins>> source) {
+    this.source = source;
     this.next = next;
   }
 
@@ -134,15 +137,10 @@ final class NexusGates {
     return abandoned.stream().anyMatch(gate -> gate.isShut() && gate.hasChangesInFlight());
   }
 
-  /** See {@link LineageGates#readLoginsBy}. */
-  synchronized void readLoginsBy(Supplier<CompletableFuture<ValidLogins>> fresh) {
-    source = fresh;
-  }
-
   /** See {@link LineageGates#isUndecided}. */
   boolean isUndecided(String nexus, long epoch) {
     synchronized (this) {
-      if (source == null || epoch >= floor || open.containsKey(nexus) || left.containsKey(nexus)) {
+      if (epoch >= floor || open.containsKey(nexus) || left.containsKey(nexus)) {
         return false;
       }
     }
@@ -215,17 +213,16 @@ final class NexusGates {
 
   /** Begins to read the valid logins, unless a read is in progress. */
   private void readLogins() {
-    Supplier<CompletableFuture<ValidLogins>> fresh;
+
     long floorBefore;
     synchronized (this) {
-      if (source == null || isReading) {
+      if (isReading) {
         return;
       }
       isReading = true;
-      fresh = source;
       floorBefore = floor;
     }
-    fresh
+    source
         .get()
         .thenAccept(
             valid -> {

@@ -35,7 +35,7 @@ public final class SnapshotGate implements Stage {
   private volatile @Nullable WritePeriod period;
 
   private volatile Known known;
-  private volatile Supplier<CompletableFuture<Lineage>> source;
+  private final Supplier<CompletableFuture<Lineage>> source;
 
   /** Guarded by this, like the fields below. */
   private long takenUpTo;
@@ -50,22 +50,23 @@ public final class SnapshotGate implements Stage {
 
   private record Known(Lineage lineage, Map<Long, View> views) {}
 
-  SnapshotGate(VolumeId id, Stage next) {
+  /**
+   * @param source see {@link LineageGates.Records#lineage}
+   */
+  SnapshotGate(VolumeId id, Stage next, Supplier<CompletableFuture<Lineage>> source) {
     Lineage plain = Lineage.plain(id);
     this.next = next;
     this.known = new Known(plain, plain.views());
     this.period = new WritePeriod(known.views());
-    this.source = () -> CompletableFuture.completedFuture(plain);
+    this.source = source;
   }
 
   /**
    * To be called before the first request.
    *
    * @param lineage as ZooKeeper has it now
-   * @param fresh reads it anew, no older than the call
    */
-  public void begin(Lineage lineage, Supplier<CompletableFuture<Lineage>> fresh) {
-    source = fresh;
+  public void begin(Lineage lineage) {
     markAllPointsTaken(lineage);
   }
 

@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -59,7 +58,7 @@ public final class DiskService implements AutoCloseable {
   private final DiskCounters counters;
   private final DiskAdmissionCheck arrivals;
   private final OnlineVolumes volumes;
-  private final Supplier<BalanceMode> mode;
+  private final ClusterState cluster;
   private final NewDisks newDisks;
   private final DiskWatcher watcher;
   private final DiskUpkeep upkeep;
@@ -68,17 +67,28 @@ public final class DiskService implements AutoCloseable {
   private final DiskStatusReporter reports;
   private final Worker driveChecks;
 
-  /** Null until this server is a member. */
-  private volatile @Nullable Function<VolumeId, List<PartitionHealth>> queryCopies;
+  /** Whether this server is a member. */
+  private volatile boolean isStarted;
 
   /** The disks from this number on are being added: listed, but perhaps not open yet. */
   private volatile int firstArriving = Integer.MAX_VALUE;
 
-  private volatile BooleanSupplier isInMaintenance = () -> false;
-
   /**
-   * @param mode the planner's mode; doesn't block
+   * What the disks' background work and reports need to know of the cluster. Only {@code copies}
+   * may block.
+   *
+   * @param mode the planner's mode
+   * @param copies asks the servers about the copies of a lineage; called only after {@link #start}
+   * @param isInMaintenance whether this server is; called only after {@link #start}
+   * @param activity what the planner has measured of a disk
    */
+  public record ClusterState(
+      Supplier<BalanceMode> mode,
+      Function<VolumeId, List<PartitionHealth>> copies,
+      BooleanSupplier isInMaintenance,
+      IntFunction<Activity> activity,
+      Supplier<BalanceState> balance) {}
+
   public DiskService(
       DiskSetup setup,
       Disks disks,
@@ -87,7 +97,7 @@ public final class DiskService implements AutoCloseable {
       DiskAdmissionCheck arrivals,
       Hosting hosting,
       OnlineVolumes volumes,
-      Supplier<BalanceMode> mode) {
+      ClusterState cluster) {
     this.driveChecks = Worker.deferrable("disk-drives");
     this.setup = setup;
     this.disks = disks;
@@ -95,13 +105,14 @@ public final class DiskService implements AutoCloseable {
     this.counters = counters;
     this.arrivals = arrivals;
     this.volumes = volumes;
-    this.mode = mode;
+    this.cluster = cluster;
     this.newDisks = new NewDisks(setup);
     this.watcher = new DiskWatcher(setup, disks, registry, counters, arrivals::prepare);
     this.upkeep = new DiskUpkeep(setup, disks, registry, arrivals, hosting, volumes, watcher, this);
     this.copies = upkeep.copies;
     this.drives = new DriveWatcher(Drives.OF_THIS_MACHINE, disks, registry, this::devicesOf);
-    this.reports = new DiskStatusReporter(setup, copies, registry, watcher, drives, upkeep.mover);
+    this.reports =
+        new DiskStatusReporter(setup, copies, registry, watcher, drives, upkeep.mover, cluster);
   }
 
   private List<Path> devicesOf(int disk) {
@@ -114,26 +125,18 @@ public final class DiskService implements AutoCloseable {
   public void openDisks() {
     disks.first().setFoundClass(Mount.classAt(setup.dataDirectory()));
     disks.onUnplaced(upkeep::placeSoon);
-    disks.countTrashWith(disk -> volumes.trash().bytesOn(disk.store()::allocatedBytes));
     if (disks.hasAdded()) {
       setup.beforeFirstDisk().run();
       watcher.searchNow(OPEN_TIMEOUT);
     }
   }
 
-  /**
-   * Begins the background work. Called once this server is a member.
-   *
-   * @param queryCopies asks the servers about the copies of a lineage; blocks
-   * @param isInMaintenance whether this server is; doesn't block
-   */
-  public void start(
-      Function<VolumeId, List<PartitionHealth>> queryCopies, BooleanSupplier isInMaintenance) {
-    this.queryCopies = queryCopies;
-    this.isInMaintenance = isInMaintenance;
+  /** Begins the background work. Called once this server is a member. */
+  public void start() {
+    isStarted = true;
     driveChecks.execute(() -> checkDrives(false));
     driveChecks.every(DRIVE_PAUSE, () -> checkDrives(!isInMaintenance()));
-    startMoves(queryCopies);
+    startMoves();
   }
 
   private void checkDrives(boolean mayDrain) {
@@ -146,8 +149,8 @@ public final class DiskService implements AutoCloseable {
     reports.enlarged.poll(paths);
   }
 
-  private void startMoves(Function<VolumeId, List<PartitionHealth>> queryCopies) {
-    upkeep.start(queryCopies, this::isInMaintenance, mode);
+  private void startMoves() {
+    upkeep.start(cluster.copies(), this::isInMaintenance, cluster.mode());
   }
 
   /** Closes the added disks, after all that writes them has stopped. */
@@ -215,7 +218,9 @@ public final class DiskService implements AutoCloseable {
       firstArriving = Integer.MAX_VALUE;
     }
     upkeep.classifyNvmeDisks();
-    Optional.ofNullable(queryCopies).ifPresent(this::startMoves);
+    if (isStarted) {
+      startMoves();
+    }
     // Copies are rebuilt on a replacement machine before it gets its disks.
     if (hadOnlySystemDisk && doOthersSpareSystemDisks() && drives.canSpare(Set.of(Disk.FIRST))) {
       drain(DiskList.DATA_DIRECTORY);
@@ -306,8 +311,8 @@ public final class DiskService implements AutoCloseable {
   }
 
   private List<VolumeName> onlyOn(int disk) {
-    Function<VolumeId, List<PartitionHealth>> ask = queryCopies;
-    if (ask == null) {
+    Function<VolumeId, List<PartitionHealth>> ask = cluster.copies();
+    if (!isStarted) {
       throw new DiskRefusal(setup.server() + " is still starting; try again in a moment");
     }
     volumes.known().catchUp();
@@ -362,17 +367,12 @@ public final class DiskService implements AutoCloseable {
 
   /** Whether this server is in maintenance, during which its disks may be away. */
   public boolean isInMaintenance() {
-    return isInMaintenance.getAsBoolean();
+    return isStarted && cluster.isInMaintenance().getAsBoolean();
   }
 
   /** Never empty. Doesn't block. */
   public String classOf(int disk) {
     return disks.classOf(disk);
-  }
-
-  /** Adds what the planner knows to the disks' statuses. Neither may block. */
-  public void reportWith(IntFunction<Activity> activity, Supplier<BalanceState> balance) {
-    reports.reportWith(activity, balance);
   }
 
   /** The disks that are or may again be in use. */

@@ -8,7 +8,6 @@ import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DiskView.State;
 import io.sandrift.volume.api.disks.Drive;
 import io.sandrift.volume.balance.BalanceState;
-import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -21,8 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +39,7 @@ final class DiskStatusReporter {
   private final DriveWatcher drives;
   private final DiskMover mover;
 
-  private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
-  private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
+  private final DiskService.ClusterState cluster;
 
   final EnlargedDisks enlarged = new EnlargedDisks();
 
@@ -56,7 +52,9 @@ final class DiskStatusReporter {
       DiskRegistry registry,
       DiskWatcher watcher,
       DriveWatcher drives,
-      DiskMover mover) {
+      DiskMover mover,
+      DiskService.ClusterState cluster) {
+    this.cluster = cluster;
     this.setup = setup;
     this.disks = copies.disks();
     this.copies = copies;
@@ -64,11 +62,6 @@ final class DiskStatusReporter {
     this.watcher = watcher;
     this.drives = drives;
     this.mover = mover;
-  }
-
-  void reportWith(IntFunction<Activity> activity, Supplier<BalanceState> balance) {
-    this.activity = activity;
-    this.balance = balance;
   }
 
   List<DiskShare> sharesOf(VolumeId id, PartitionMap map) {
@@ -138,8 +131,8 @@ final class DiskStatusReporter {
         fullness.trashBytes(),
         lineages,
         disk == null ? entry.diskClass() : disks.classOf(number),
-        Math.round(10 * activity.apply(number).waitMillis()) / 10.0,
-        balance.get().slow().stream()
+        Math.round(10 * cluster.activity().apply(number).waitMillis()) / 10.0,
+        cluster.balance().get().slow().stream()
             .filter(
                 slow -> slow.part().server().equals(setup.server()) && slow.part().disk() == number)
             .map(BalanceState.SlowPart::inWords)

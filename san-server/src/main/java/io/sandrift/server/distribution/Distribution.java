@@ -3,6 +3,8 @@ package io.sandrift.server.distribution;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.NodeIntake;
+import io.sandrift.load.task.CheckedClock;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.SystemLoad;
@@ -70,7 +72,8 @@ public final class Distribution
   private final SessionMover moves;
   private final SessionBalancer balancer;
   private final SessionDrainer draining;
-  private volatile Runnable wakeDrainer = () -> {};
+  private final OnDemandTask drainSteps;
+  private volatile boolean hasStarted;
   private volatile Set<ServerId> slowServers = Set.of();
   private final SessionDirectory directory;
   private final SessionLists lists;
@@ -78,11 +81,14 @@ public final class Distribution
   private final SessionArrivals arrivals;
   private final LoginReservations reservations;
   private volatile ServerPhase phase = ServerPhase.STARTING;
-  private volatile HostListener onHost = (target, isOnThisMachine) -> {};
+  private final HostListener onHost;
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
    * @param targets what this server presents
+   * @param checkedClock decides when a maintenance is over
+   * @param onHost told of hosts' sessions, but not of Sandrift's own client, nor under a policy
+   *     that ignores where a volume's data are
    */
   public Distribution(
       DistributionEnvironment environment,
@@ -90,7 +96,10 @@ public final class Distribution
       CuratorFramework zookeeper,
       PeerCalls peers,
       DistributionLimits limits,
-      Clock clock) {
+      Clock clock,
+      CheckedClock checkedClock,
+      HostListener onHost) {
+    this.onHost = onHost;
     this.environment = environment;
     this.clock = clock;
     PeerRpc rpc = new PeerRpc(peers, thread);
@@ -99,7 +108,7 @@ public final class Distribution
     this.designations = new RoleChangeLog(zookeeper, zookeeperWorker);
     this.policies = new PolicyTable(zookeeper, this::policyChanged);
     this.drains = new DrainFlags(zookeeper);
-    this.maintenance = new Maintenance(drains, clock);
+    this.maintenance = new Maintenance(drains, checkedClock);
     this.election =
         new MasterElection(zookeeper, environment.self(), zookeeperWorker, this::elected);
     SessionAllocator allocator = new SessionAllocator(environment, policies::of, clock);
@@ -132,6 +141,10 @@ public final class Distribution
             thread,
             zookeeperWorker,
             clock);
+    this.drainSteps =
+        thread.whileNeeded(
+            Duration.ofSeconds(1),
+            () -> draining.drainStep(slowServers.contains(environment.self())));
     this.directory = new SessionDirectory(environment, rpc);
     this.router =
         new LoginRouter(
@@ -181,13 +194,9 @@ public final class Distribution
     policies.start();
     drains.onChange(
         zookeeperWorker.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
-    wakeDrainer =
-        thread.whileNeeded(
-                Duration.ofSeconds(1),
-                () -> draining.drainStep(slowServers.contains(environment.self())))
-            ::wake;
-    drains.start(wakeDrainer);
-    wakeDrainer.run();
+    hasStarted = true;
+    drains.start(this::wakeDrainer);
+    wakeDrainer();
     designations.start();
     intakes.start();
     election.start();
@@ -313,14 +322,6 @@ public final class Distribution
     thread.execute(() -> arrivals.began(session, onHost));
   }
 
-  /**
-   * Sets the listener for hosts' sessions. It isn't told of Sandrift's own client, nor under a
-   * policy that ignores where a volume's data are.
-   */
-  public void onHost(HostListener listener) {
-    onHost = listener;
-  }
-
   @Override
   public void ended(Session session) {
     thread.execute(() -> arrivals.ended(session));
@@ -414,7 +415,7 @@ public final class Distribution
    * be called on any thread.
    */
   public void pathsAreFaulty() {
-    wakeDrainer.run();
+    wakeDrainer();
   }
 
   /**
@@ -423,7 +424,13 @@ public final class Distribution
    */
   public void setSlowServers(Set<ServerId> servers) {
     slowServers = servers;
-    wakeDrainer.run();
+    wakeDrainer();
+  }
+
+  private void wakeDrainer() {
+    if (hasStarted) {
+      drainSteps.wake();
+    }
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.sandrift.server.distribution;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.CheckedClock;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
@@ -23,16 +22,11 @@ public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
 
   private final DrainFlags flags;
-  private volatile CheckedClock clock;
+  private final CheckedClock clock;
 
-  Maintenance(DrainFlags flags, InstantSource clock) {
+  Maintenance(DrainFlags flags, CheckedClock clock) {
     this.flags = flags;
-    this.clock = CheckedClock.trusting(clock);
-  }
-
-  /** Sets the clock that decides from now on when a maintenance is over. */
-  public void checkBy(CheckedClock checked) {
-    clock = checked;
+    this.clock = clock;
   }
 
   /** The end of a maintenance that begins now, and lasts at least that long by every clock. */

@@ -10,6 +10,7 @@ import io.sandrift.server.distribution.policy.AllocationPolicy;
 import io.sandrift.server.distribution.policy.AllocationRequest;
 import io.sandrift.server.distribution.policy.BalancingPolicy;
 import io.sandrift.server.distribution.policy.IntakePolicy;
+import io.sandrift.server.distribution.policy.PolicyInputs;
 import io.sandrift.server.distribution.policy.RoundRobinPolicy;
 import io.sandrift.server.distribution.policy.SessionMove;
 import java.time.Clock;
@@ -53,11 +54,9 @@ final class SessionAllocator {
     ServicePolicy wanted = policies.apply(service);
     PolicyInstance now = held.get(service);
     if (now == null || !now.made().equals(wanted)) {
-      now = new PolicyInstance(wanted, wanted.spec().create(random.split()));
-      if (now.policy() instanceof BalancingPolicy balancing) {
-        balancing.findZonesBy(environment::zoneOf);
-        balancing.findStarvedBy(environment::isStarved);
-      }
+      PolicyInputs inputs =
+          new PolicyInputs(random.split(), environment::zoneOf, environment::isStarved);
+      now = new PolicyInstance(wanted, wanted.spec().create(inputs));
       held.put(service, now);
     }
     return now.policy();

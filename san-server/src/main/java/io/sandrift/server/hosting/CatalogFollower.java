@@ -57,8 +57,8 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   private final Duration reconcileInterval;
   private final Worker thread;
 
-  private volatile Consumer<VolumeId> beforeEmpty = volume -> {};
-  private volatile Runnable beforeClone = () -> {};
+  private final Hosting.Hooks hooks;
+  private volatile boolean hasStarted;
 
   // ---- Touched by the thread only.
 
@@ -81,7 +81,9 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
       LineageLifecycle hosted,
       OnlineVolumes online,
       DeletedVolumes deleted,
-      Duration reconcileInterval) {
+      Duration reconcileInterval,
+      Hosting.Hooks hooks) {
+    this.hooks = hooks;
     this.thread = new Worker("volumes");
     this.catalog = catalog;
     this.catalogCache = catalogCache;
@@ -93,7 +95,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   /** See {@link Hosting#start}. */
-  void start(Consumer<VolumeId> beforeLaterEmpty, Runnable beforeLaterClones) {
+  void start() {
     matchedListVersion = catalog.listVersion();
     List<Volume> volumes = catalog.list();
     try {
@@ -107,11 +109,15 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
       throw new UnavailableException("the volumes can't be presented: " + e.getCause(), e);
     }
     deleted.freeAllBut(volumes.stream().map(Volume::lineage).collect(Collectors.toSet()));
-    beforeEmpty = beforeLaterEmpty;
-    beforeClone = beforeLaterClones;
+    hasStarted = true;
     catalog.watch(this);
     catalogCache.watchLineages(this::lineageChanged);
     thread.every(reconcileInterval, this::reconcile);
+  }
+
+  /** Whether the volumes that existed at the start are presented. */
+  boolean hasStarted() {
+    return hasStarted;
   }
 
   @Override
@@ -347,10 +353,10 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
         }
         others.forEach(this::withdrawConflicting);
       }
-      if (arrivesWithData(volume)) {
-        beforeClone.run();
-      } else if (online.find(volume.id()).isEmpty()) {
-        beforeEmpty.accept(volume.id());
+      if (hasStarted && arrivesWithData(volume)) {
+        hooks.beforeClone().run();
+      } else if (hasStarted && online.find(volume.id()).isEmpty()) {
+        hooks.beforeEmpty().accept(volume.id());
       }
       lifecycle.bringUpToDate(volume);
       failed.remove(volume.key());

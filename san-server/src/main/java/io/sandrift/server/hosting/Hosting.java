@@ -50,8 +50,18 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private final OpeningQueue<OpenLineage> openings;
 
   /**
+   * What the rest of the server does when a volume is presented, on the thread {@code volumes}.
+   *
+   * @param beforeEmpty runs before each empty volume that arrives after the start. It may block; if
+   *     it throws, the volume is tried again
+   * @param beforeClone the same for each clone or restored volume
+   * @param onOnline called for each volume that becomes mountable
+   */
+  public record Hooks(
+      Consumer<VolumeId> beforeEmpty, Runnable beforeClone, Consumer<Volume> onOnline) {}
+
+  /**
    * @param online the registry that other code queries; empty until {@link #start}
-   * @param onOnline called for each volume that becomes mountable, on the thread {@code volumes}
    * @param keptOpen with more lineages than this, each is opened only when it is needed
    */
   public Hosting(
@@ -60,9 +70,9 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       CatalogCache catalogCache,
       VolumeTargets targets,
       OnlineVolumes online,
-      Consumer<Volume> onOnline,
+      Hooks hooks,
       int keptOpen) {
-    this(opener, catalog, catalogCache, targets, online, onOnline, RECONCILE_INTERVAL, keptOpen);
+    this(opener, catalog, catalogCache, targets, online, hooks, RECONCILE_INTERVAL, keptOpen);
   }
 
   Hosting(
@@ -71,7 +81,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       CatalogCache catalogCache,
       LunPresenter presentation,
       OnlineVolumes online,
-      Consumer<Volume> onOnline,
+      Hooks hooks,
       Duration reconcileInterval,
       int keptOpen) {
     this.opener = opener;
@@ -81,10 +91,11 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     DeletedVolumes deleted = new DeletedVolumes(disks, catalog);
     this.lineages = new LineageLifecycle(opener, catalog, online, deleted, keptOpen);
     this.lifecycle =
-        new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
+        new VolumeLifecycle(
+            opener, lineages, presentation, online, hooks.onOnline(), this::openDisk);
     this.follower =
         new CatalogFollower(
-            catalog, catalogCache, lifecycle, lineages, online, deleted, reconcileInterval);
+            catalog, catalogCache, lifecycle, lineages, online, deleted, reconcileInterval, hooks);
     this.openings =
         new OpeningQueue<>(
             follower,
@@ -98,20 +109,23 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    * Presents the catalog's volumes, frees those deleted while this server was down, and follows the
    * catalog from then on.
    *
-   * @param beforeEmpty runs before each later empty volume is presented. It may block; if it
-   *     throws, the volume is tried again
-   * @param beforeClone the same for each later clone or restored volume
    * @throws io.sandrift.volume.catalog.CatalogException if the catalog can't be read
    */
-  public void start(Consumer<VolumeId> beforeEmpty, Runnable beforeClone) {
-    follower.start(beforeEmpty, beforeClone);
-    opener.serveBy(id -> open(id, Duration.ZERO, PEER_WAIT));
+  public void start() {
+    follower.start();
     if (!keepsAllOpen()) {
       follower.submit(
           () ->
               follower.runSequentially(
                   opener.withLogins(lineages.ids()).iterator(), lineages::forgetEarlierLogins));
     }
+  }
+
+  /** Opens a lineage that another server asks for. Before the start, it opens nothing. */
+  public CompletableFuture<Void> openForPeer(VolumeId id) {
+    return follower.hasStarted()
+        ? open(id, Duration.ZERO, PEER_WAIT).thenAccept(opened -> {})
+        : CompletableFuture.completedFuture(null);
   }
 
   /** Whether there are so few volumes that none is closed. */

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,15 +55,25 @@ public final class OnlineVolumes implements HostedLineages {
   private final KnownLineages known;
   private final TrashSpace trash;
   private final SpaceReclaimer space;
-  private volatile Function<VolumeId, CompletableFuture<HostedLineage>> opener =
-      id -> CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow);
+  private final Supplier<Optional<? extends Opener>> opener;
+
+  /** Opens a lineage at all servers that hold it. */
+  public interface Opener {
+    CompletableFuture<HostedLineage> open(VolumeId id);
+  }
 
   private final Set<VolumeId> unopened = new HashSet<>();
 
   /**
    * @param space asked to free space when a write finds a disk full
+   * @param opener while it is empty, {@link #open} finds only the lineages that are open already
    */
-  public OnlineVolumes(CatalogCache catalogCache, Disks disks, SpaceReclaimer space) {
+  public OnlineVolumes(
+      CatalogCache catalogCache,
+      Disks disks,
+      SpaceReclaimer space,
+      Supplier<Optional<? extends Opener>> opener) {
+    this.opener = opener;
     this.space = space;
     this.known = new CachedLineages(catalogCache, disks);
     this.trash = new TrashSpace(catalogCache, disks::allocatedBytes, System::nanoTime);
@@ -95,12 +105,11 @@ public final class OnlineVolumes implements HostedLineages {
 
   @Override
   public CompletableFuture<HostedLineage> open(VolumeId id) {
-    return opener.apply(id);
-  }
-
-  /** Sets the function that {@link #open} calls. */
-  public void openBy(Function<VolumeId, CompletableFuture<HostedLineage>> byId) {
-    opener = byId;
+    return opener
+        .get()
+        .map(everywhere -> everywhere.open(id))
+        .orElseGet(
+            () -> CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow));
   }
 
   public Optional<ClosableLineage> closable(VolumeId id) {

@@ -48,7 +48,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   /** How long a login waits for the primaries to fence the requests of an earlier login. */
   private static final Duration FENCING_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(10);
+  static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * One login's route to the data of its view.
@@ -109,10 +109,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     this.timeout = routing.timeout();
   }
 
-  /** Starts watching the partition map, and lets the gates reload the valid logins. */
+  /** Starts watching the partition map. */
   void start() {
-    owned.readLoginsBy(
-        () -> epochs.logins(volume).orTimeout(ZOOKEEPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     follower.start();
   }
 

@@ -28,10 +28,9 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 
@@ -125,14 +124,16 @@ public final class VolumeOpener {
     LineageGates share = owned.get(volume.id());
     if (share == null) {
       DiskHangDetector watch = disks.first().store().health().watch();
-      share = new LineageGates(self, layout, request -> watch.submit(replica, request), map);
+      share =
+          new LineageGates(
+              self, layout, request -> watch.submit(replica, request), map, records(volume));
       owned.put(volume.id(), share);
     } else {
       share.follow(map);
     }
     Lineage lineage = lineages.read(volume.id());
     guard.accept(lineage);
-    share.snapshotGate().begin(lineage, () -> lineages.fresh(volume.id()));
+    share.snapshotGate().begin(lineage);
     LineageReplicas replicas = replication.open(volume, map, replica, share, epochs);
     PartitionMapFollower follower = maps.follower(volume.key(), map, replicas::follow);
     replicas.use(follower);
@@ -154,6 +155,15 @@ public final class VolumeOpener {
     return opened;
   }
 
+  private LineageGates.Records records(LineageSpec volume) {
+    return new LineageGates.Records(
+        () ->
+            epochs
+                .logins(volume)
+                .orTimeout(OpenLineage.ZOOKEEPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
+        () -> lineages.fresh(volume.id()));
+  }
+
   /** A lineage's map; places its partitions if nobody has yet. Blocks on ZooKeeper. */
   PartitionMap place(LineageSpec volume) {
     return placer.place(volume);
@@ -166,11 +176,6 @@ public final class VolumeOpener {
     lineage.close();
     owned.remove(id);
     replication.closeVolume(id);
-  }
-
-  /** Sets how lineages are opened when other servers request them. */
-  void serveBy(Function<VolumeId, CompletableFuture<?>> opener) {
-    peers.openBy(opener);
   }
 
   /** Selects the lineages that have logins at any server, or lost logins. Blocks on ZooKeeper. */

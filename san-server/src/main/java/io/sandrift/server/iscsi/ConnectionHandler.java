@@ -37,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -524,8 +525,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       SessionIdentity identity,
       @Nullable Target target,
       @Nullable OpenedNexus opened) {
+    Supplier<Optional<String>> refusal =
+        target == null ? Optional::empty : environment.loginRefusal(identity, target);
     Session created =
-        server.createSession(identity, completed.outcome(), ctx.channel(), environment.client());
+        server.createSession(
+            identity, completed.outcome(), refusal, ctx.channel(), environment.client());
     if (!server.sessions().enter(created, environment.client())) {
       // Another login was faster; its session is the one to wait for now.
       if (opened != null) {
@@ -534,9 +538,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       admit(ctx, completed);
       return;
     }
-    if (target != null) {
-      created.checkLoginBy(environment.loginRefusal(identity, target));
-    }
+
     if (opened != null) {
       created.attach(opened.device());
     }

@@ -14,17 +14,15 @@ public final class PresentedTargets {
 
   private final ConcurrentSkipListMap<String, Target> targets = new ConcurrentSkipListMap<>();
   private volatile Map<String, String> refusals = Map.of();
-  private volatile Function<String, CompletableFuture<Boolean>> search =
-      name -> CompletableFuture.completedFuture(true);
+  private final Function<String, CompletableFuture<Boolean>> search;
 
   /**
-   * Makes logins to unknown targets wait for a search: this server may not know a new target yet,
-   * and initiators take "not found" for final.
-   *
-   * @param byName doesn't block; completes soon, and never fails
+   * @param search what a login to an unknown target waits for: this server may not know a new
+   *     target yet, and initiators take "not found" for final. It doesn't block, completes soon,
+   *     and never fails
    */
-  public void searchBy(Function<String, CompletableFuture<Boolean>> byName) {
-    search = byName;
+  public PresentedTargets(Function<String, CompletableFuture<Boolean>> search) {
+    this.search = search;
   }
 
   /**

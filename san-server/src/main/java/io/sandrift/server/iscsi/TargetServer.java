@@ -24,7 +24,6 @@ import io.sandrift.server.iscsi.login.LoginPhase;
 import io.sandrift.server.iscsi.login.LoginSettings;
 import io.sandrift.server.iscsi.login.TargetDirectory;
 import io.sandrift.server.iscsi.login.TextPhase;
-import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.CommandMeter;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
@@ -39,13 +38,14 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,8 +87,6 @@ public final class TargetServer implements AutoCloseable {
   private final List<Channel> portals = new ArrayList<>();
 
   private final OpenPortals openPortals = new OpenPortals();
-  private volatile CommandMeter meter = CommandMeter.NONE;
-  private volatile SessionWatcher watcher = new SessionWatcher() {};
   private final AddressQuota connections;
   private final ConnectionSlots logins;
   private final ConnectionSlots longLogins = new ConnectionSlots(LONG_LOGINS, this::isShared);
@@ -99,36 +97,31 @@ public final class TargetServer implements AutoCloseable {
   private final Set<InetAddress> relays = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isClosing;
-  private volatile int portalGroup = PortalGroup.COMMON;
-  private volatile ClientDistribution distribution = ClientDistribution.NONE;
-  private volatile boolean isStarted;
-  private volatile TargetGuard guard = TargetGuard.NONE;
 
   /** The addresses that many clients share, which are exempt from the limits for one address. */
   private final Predicate<InetAddress> proxies;
 
-  private volatile Consumer<String> onColdReset = target -> {};
-  private volatile RefusalListener refusals = (client, initiator, target, reason) -> {};
+  private final TargetServices services;
 
   private final SessionOwner owner =
       new SessionOwner() {
         @Override
         public void attached(Session session) {
-          watcher.began(session);
+          services.watcher().began(session);
         }
 
         @Override
         public void ended(Session session) {
           sessions.leave(session);
           if (!session.identity().isDiscovery()) {
-            watcher.ended(session);
-            distribution.ended(session);
+            services.watcher().ended(session);
+            services.distribution().ended(session);
           }
         }
 
         @Override
         public CommandMeter meter() {
-          return meter;
+          return services.meter();
         }
 
         @Override
@@ -136,7 +129,7 @@ public final class TargetServer implements AutoCloseable {
           String target = cause.identity().targetName();
           if (isCold && target != null) {
             dropSessions(target, "the target was reset");
-            onColdReset.accept(target);
+            services.wasColdReset(target);
           }
         }
       };
@@ -146,7 +139,9 @@ public final class TargetServer implements AutoCloseable {
       TargetLimits limits,
       SessionLimits sessionLimits,
       LoginSettings loginSettings,
-      Predicate<InetAddress> proxies) {
+      Predicate<InetAddress> proxies,
+      TargetServices services) {
+    this.services = services;
     this.proxies = proxies;
     this.directory = directory;
     this.limits = limits;
@@ -201,9 +196,6 @@ public final class TargetServer implements AutoCloseable {
 
   private Channel bind(InetSocketAddress address, String purpose, String setting)
       throws IOException {
-    if (!isStarted) {
-      throw new IllegalStateException("a portal must not open before the target server is started");
-    }
     Class<? extends ServerChannel> type =
         isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     Channel portal =
@@ -214,21 +206,11 @@ public final class TargetServer implements AutoCloseable {
   }
 
   int portalGroup() {
-    return portalGroup;
-  }
-
-  /** Sets how clients are distributed over the servers. Until then, all are served here. */
-  public void distributeBy(ClientDistribution clientDistribution) {
-    distribution = clientDistribution;
-  }
-
-  /** Sets the listener for refused logins. */
-  public void setRefusalListener(RefusalListener listener) {
-    refusals = listener;
+    return services.portalGroup();
   }
 
   RefusalListener refusals() {
-    return refusals;
+    return services.refusals();
   }
 
   /** From now on these targets, and no others, tell initiators to log in again later. */
@@ -303,27 +285,6 @@ public final class TargetServer implements AutoCloseable {
 
   // ---- What connections use.
 
-  /**
-   * Connects the parts that every session needs. No portal opens before this.
-   *
-   * @param guard decides who may see and use the targets
-   * @param portalGroup the tag of this server's portals, for targets with several paths
-   * @param onColdReset told the target of each TARGET COLD RESET, once its sessions here are ending
-   */
-  public void start(
-      TargetGuard guard,
-      int portalGroup,
-      SessionWatcher watcher,
-      CommandMeter meter,
-      Consumer<String> onColdReset) {
-    this.guard = guard;
-    this.portalGroup = portalGroup;
-    this.watcher = watcher;
-    this.meter = meter;
-    this.onColdReset = onColdReset;
-    isStarted = true;
-  }
-
   private boolean isShared(InetAddress address) {
     return relays.contains(address) || proxies.test(address);
   }
@@ -356,7 +317,7 @@ public final class TargetServer implements AutoCloseable {
   }
 
   ClientDistribution distribution() {
-    return distribution;
+    return services.distribution();
   }
 
   /** The channel type for connections to other servers. */
@@ -384,11 +345,14 @@ public final class TargetServer implements AutoCloseable {
    * @param from where the client is
    */
   Session createSession(
-      SessionIdentity identity, LoginOutcome outcome, Channel channel, InetAddress from) {
+      SessionIdentity identity,
+      LoginOutcome outcome,
+      Supplier<Optional<String>> loginRefusal,
+      Channel channel,
+      InetAddress from) {
     Session session =
         new Session(
-            identity,
-            outcome.parameters(),
+            new Session.Login(identity, outcome.parameters(), loginRefusal),
             sessionLimits.beside(sessionCount(), Runtime.getRuntime().maxMemory()),
             dataInFlight,
             channel,
@@ -415,14 +379,17 @@ public final class TargetServer implements AutoCloseable {
     InetSocketAddress local = (InetSocketAddress) channel.localAddress();
     List<TargetAddress> reached = List.of(openPortals.reached(portal, local));
     return directory.list().stream()
-        .filter(target -> guard.admits(target, initiator.value(), from))
+        .filter(target -> services.guard().admits(target, initiator.value(), from))
         .map(
             target ->
                 new TargetDirectory.Entry(
                     new IscsiName(target.name()),
                     target.multipath()
                         ? openPortals.paths(
-                            portal, local, portalGroup, distribution.paths(target, reached.get(0)))
+                            portal,
+                            local,
+                            portalGroup(),
+                            services.distribution().paths(target, reached.get(0)))
                         : reached))
         .toList();
   }
@@ -453,13 +420,13 @@ public final class TargetServer implements AutoCloseable {
     PortalEnvironment environment =
         new PortalEnvironment(
             directory,
-            distribution,
-            guard,
+            services.distribution(),
+            services.guard(),
             new PortalEnvironment.Arrival(
                 channel.remoteAddress(),
                 openPortals.reached(channel.parent().localAddress(), channel.localAddress()),
                 openPortals.isGroup(channel.localAddress()),
-                portalGroup),
+                portalGroup()),
             channel,
             loginQueue);
     LoginPhase login = new LoginPhase(environment, loginSettings);

@@ -46,7 +46,9 @@ record BalancingStage(
                 storage.zookeeper(),
                 cluster.peers().calls(),
                 limits(settings),
-                clock));
+                clock,
+                volumes.upkeep().clock(),
+                NodeBalance.hostListener(volumes.access(), storage.late())));
     NodeClusterView view = NodeClusterView.of(cluster, volumes, distribution);
     NodeStoreSpace store =
         new NodeStoreSpace(volumes.data().disks().open(), volumes.data().online()::trashBytes);
@@ -66,7 +68,7 @@ record BalancingStage(
                     load::slowdown),
                 volumes.catalogCache(),
                 clock));
-    volumes.data().replication().setThrottle(repartitioner.resyncPace());
+    storage.late().resyncThrottle.set(repartitioner.resyncPace());
 
     Reconciler reconciler =
         parts.add(
@@ -87,7 +89,7 @@ record BalancingStage(
                 cluster.peers().calls(),
                 repartitioner.orders(),
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
-    volumes.data().disks().classes().countArrivalsWith(reconciler::arrivingBytes);
+    storage.late().reconciler.set(reconciler);
     reconciler.listen();
     repartitioner.listen();
 

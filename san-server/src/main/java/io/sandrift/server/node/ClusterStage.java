@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 
@@ -47,11 +48,22 @@ record ClusterStage(
     ExecutorService longWork = VolumeTargets.longWork();
     AutoCloseable endOfLongWork = longWork::shutdown;
     parts.add(endOfLongWork);
-    TargetPortals portals = parts.add(new TargetPortals(settings));
+    TargetPortals portals = parts.add(new TargetPortals(settings, storage.self(), storage.late()));
     PeerNetworking peers =
         parts.add(
             PeerNetworking.open(
-                settings, storage.self(), storage.zookeeper(), membership, portals.server()));
+                settings,
+                storage.self(),
+                storage.zookeeper(),
+                membership,
+                portals.server(),
+                id ->
+                    storage
+                        .late()
+                        .hosting
+                        .find()
+                        .map(hosting -> hosting.openForPeer(id))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null))));
     LogicalUnits units =
         new LogicalUnits(
             storage.self(),
@@ -65,6 +77,7 @@ record ClusterStage(
             storage.self(),
             () -> membership.members().stream().map(Member::id).toList(),
             peers.calls());
+    storage.late().resets.set(resets);
     resets.listen(target -> portals.server().dropSessions(target, "the target was reset"));
     PathWatch paths =
         parts.add(

@@ -45,6 +45,7 @@ record JobsStage(
     NodeScrub scrub = NodeScrub.start(settings, volumes);
     NodeQueries queries =
         NodeQueries.open(settings, storage, cluster, volumes, balancing, scrub, clock, parts);
+    storage.late().queries.set(queries);
     Distribution distribution = balancing.distribution();
     AuditLog audit = AdminSetup.audit(settings, storage.directory().audit());
     storage

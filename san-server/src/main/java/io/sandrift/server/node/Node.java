@@ -44,6 +44,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Membership comes last, because other servers may send initiators here as soon as they see it.
  *
+ * <p>Parts get each other as constructor arguments. Where a part calls one that is created later,
+ * the argument reads {@link LateParts}.
+ *
  * <p>While ZooKeeper is empty or outdated, startup waits after the first stage; see {@link
  * RecoveryWait}. A running server that finds ZooKeeper in that state restarts its parts; see {@link
  * StartLoop}. The result of {@link #start} is then out of date.
@@ -153,6 +156,7 @@ public final class Node implements AutoCloseable {
         .group()
         .start(storage, cluster, admin, balancing.isolation()::isIsolated, parts);
     jobs.queries().status().registered(self, cluster.membership());
+    storage.late().requireAll();
     jobs.rounds().start();
     return new Running(
         self,
@@ -203,14 +207,15 @@ public final class Node implements AutoCloseable {
       throws SetupException {
     NodeLoad load = volumes.data().load();
     Distribution distribution = balancing.distribution();
-    distribution.maintenance().checkBy(volumes.upkeep().clock());
+
     register(cluster.membership(), self);
     Runnable warn = () -> PeerVersions.refusals(cluster.membership().members()).forEach(LOG::warn);
     cluster.onMembersChanged(warn);
     warn.run();
     balancing.isolation().start();
     cluster.startLunStateSync(volumes, parts);
-    load.start(distribution, distribution::announcedIntakes);
+    storage.late().distribution.set(distribution);
+    load.start();
     balancing.startDistribution();
     OnDemandTask pings =
         cluster
@@ -222,16 +227,10 @@ public final class Node implements AutoCloseable {
     pings.wake();
     InstantSource earliest = volumes.upkeep().clock()::earliest;
     volumes.forgetDeleted(storage, cluster, earliest.withZone(clock.getZone()), parts);
-    cluster.portals().server().distributeBy(distribution);
+    storage.late().loginRouting.set(distribution);
     distribution.beginServing();
     balancing.startRepartition();
-    volumes
-        .data()
-        .disks()
-        .service()
-        .start(
-            queries.redundancies()::copiesOf,
-            () -> distribution.maintenance().ends().containsKey(storage.self()));
+    volumes.data().disks().service().start();
     parts.add(new SnapshotScheduleLoop(storage, cluster, volumes, queries.snapshotRoom())).start();
     // Added last, so that a shutdown runs these first, while everything else still works.
     AutoCloseable sessions = cluster.portals().server()::endSessions;

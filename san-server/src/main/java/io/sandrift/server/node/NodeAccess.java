@@ -94,6 +94,7 @@ record NodeAccess(
             access,
             portals::addresses,
             cluster.longWork());
+    ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
     Qos qos =
         parts.add(
             new Qos(
@@ -101,14 +102,12 @@ record NodeAccess(
                 catalogCache::volume,
                 storage.zookeeper(),
                 cluster.peers().calls(),
-                () ->
-                    cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList()));
-    ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
-    qos.findCopyingBy(
-        (volume, initiator) ->
-            (Locality.chosenFor(volume) == Locality.AUTO && AttachmentName.isOwnClient(initiator))
-                || imports.cached(volume.id()).isPresent()
-                || access.isPass(volume.id(), initiator));
+                () -> cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList(),
+                (volume, initiator) ->
+                    (Locality.chosenFor(volume) == Locality.AUTO
+                            && AttachmentName.isOwnClient(initiator))
+                        || imports.cached(volume.id()).isPresent()
+                        || access.isPass(volume.id(), initiator)));
     return new NodeAccess(
         authentication,
         AccessDefaults.of(settings.get(ServerSettings.ACCESS_OPEN), authentication, secret),

@@ -6,6 +6,7 @@ import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.balance.EmptyVolumeLocalizer;
 import io.sandrift.server.balance.LinkGauge;
 import io.sandrift.server.balance.MeasurementInterference;
+import io.sandrift.server.distribution.HostListener;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.node.setup.SetupException;
@@ -67,17 +68,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             plans,
             peers.calls());
     parts.add(homes).start();
-    view.distribution()
-        .onHost(
-            (target, isOnThisMachine) -> {
-              if (isOnThisMachine || volumes.access().admitsOneHost(target)) {
-                volumes
-                    .access()
-                    .targets()
-                    .lineageOf(target)
-                    .ifPresent(lineage -> homes.hostArrived(lineage, isOnThisMachine));
-              }
-            });
+    storage.late().localizer.set(homes);
     MeasurementInterference disturbances =
         MeasurementInterference.ofThisProcess(peers.links().stretch());
     BalanceAgent agent =
@@ -108,9 +99,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
                     partitions),
             disturbances);
     parts.add(agent).start(peers.calls());
-    data.replication().follow(agent);
-    data.load().followWith(agent::following);
-    data.disks().service().reportWith(agent::activity, table::state);
+    storage.late().balanceAgent.set(agent);
     DiskOrServer self = DiskOrServer.of(storage.self());
     data.load()
         .measurements()
@@ -128,5 +117,17 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     return new NodeBalance(
         agent,
         parts.add(new DataBalancer(storage.self(), known, table, plans, peers.calls(), clock)));
+  }
+
+  /** Tells the localizer of the hosts that log in, once distribution routes the logins. */
+  static HostListener hostListener(NodeAccess access, LateParts late) {
+    return (target, isOnThisMachine) -> {
+      if (isOnThisMachine || access.admitsOneHost(target)) {
+        access
+            .targets()
+            .lineageOf(target)
+            .ifPresent(lineage -> late.localizer.get().hostArrived(lineage, isOnThisMachine));
+      }
+    };
   }
 }

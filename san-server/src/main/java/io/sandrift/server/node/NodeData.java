@@ -10,6 +10,8 @@ import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.recovery.LegacyLineageMigration;
 import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.ResyncThrottle;
+import io.sandrift.server.replication.SlowReplicas;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cache.CatalogCache;
@@ -60,7 +62,10 @@ record NodeData(
     NodeDisks disks = new NodeDisks(settings, storage, cluster, guard::saveChanges, parts);
     OnlineVolumes online =
         new OnlineVolumes(
-            catalogCache, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
+            catalogCache,
+            disks.open(),
+            new SpaceRequests(new PeerRpc(cluster.peers().calls())),
+            storage.late().idle::find);
     SplitWatch splits =
         parts.add(
             new SplitWatch(
@@ -88,7 +93,8 @@ record NodeData(
                 cluster.peers().links()::suspect,
                 splits),
             LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
-            settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
+            settings.get(ServerSettings.REPLICATION_UNSURE_WAIT),
+            pacing(storage.late()));
     NodeLoad load =
         parts.add(new NodeLoad(settings, storage, disks.open(), cluster, access, online, clock));
     parts.add(replication).start();
@@ -105,5 +111,12 @@ record NodeData(
         NodeSpace.of(cluster, load, catalogCache),
         departures,
         balance);
+  }
+
+  /** Replication starts before the parts that pace it. */
+  private static Replication.Pacing pacing(LateParts late) {
+    return new Replication.Pacing(
+        () -> late.resyncThrottle.find().orElse(ResyncThrottle.NONE),
+        () -> late.balanceAgent.find().map(SlowReplicas.class::cast).orElse(SlowReplicas.NONE));
   }
 }

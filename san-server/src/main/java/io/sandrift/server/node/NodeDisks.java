@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.disks.DiskAdmissionCheck;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskList;
@@ -17,13 +18,14 @@ import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.index.Savings;
 import io.sandrift.server.store.logged.WritePath;
 import io.sandrift.volume.api.disks.DiskView;
-import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.space.ClusterSpace;
@@ -35,7 +37,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Creates and holds the components that manage this server's disks. The constructor sets up the
@@ -83,9 +84,27 @@ final class NodeDisks {
     this.counters =
         new DiskCounters(
             storage.zookeeper(), storage.self(), StartupCatalogCheck.files(storage.directory()));
-    this.open = new Disks(storage.self(), storage.disk(), registry);
+    LateParts late = storage.late();
+    this.open =
+        new Disks(
+            storage.self(),
+            storage.disk(),
+            registry,
+            (spec, map, all) -> late.diskClasses.get().suitable(spec, map, all),
+            disk ->
+                late.trash
+                    .find()
+                    .map(trash -> trash.bytesOn(disk.store()::allocatedBytes))
+                    .orElse(0L));
     this.classes =
-        parts.add(new DiskClasses(storage.self(), cluster::servers, open, cluster.peers().calls()));
+        parts.add(
+            new DiskClasses(
+                storage.self(),
+                cluster::servers,
+                open,
+                cluster.peers().calls(),
+                () -> late.reconciler.find().map(Reconciler::arrivingBytes).orElse(0L)));
+    late.diskClasses.set(classes);
     parts.<AutoCloseable>add(
         () -> {
           if (service.isDone()) {
@@ -99,8 +118,7 @@ final class NodeDisks {
    * Opens the added disks, and counts what the data directory has lost. Called before any volume is
    * opened.
    */
-  void start(
-      Hosting hosting, OnlineVolumes online, Supplier<BalanceMode> mode, CloseableStack parts)
+  void start(Hosting hosting, OnlineVolumes online, BalanceTable balance, CloseableStack parts)
       throws SetupException {
     registry.start();
     classes.start(online.known());
@@ -116,9 +134,28 @@ final class NodeDisks {
             online);
     service.complete(
         parts.add(
-            new DiskService(setup, open, registry, counters, arrivals, hosting, online, mode)));
+            new DiskService(
+                setup,
+                open,
+                registry,
+                counters,
+                arrivals,
+                hosting,
+                online,
+                clusterState(balance))));
+    storage.late().trash.set(online.trash());
     service().openDisks();
     addFirstDisks();
+  }
+
+  private DiskService.ClusterState clusterState(BalanceTable balance) {
+    LateParts late = storage.late();
+    return new DiskService.ClusterState(
+        balance::mode,
+        lineage -> late.queries.get().redundancies().copiesOf(lineage),
+        () -> late.distribution.get().maintenance().ends().containsKey(storage.self()),
+        disk -> late.balanceAgent.find().map(agent -> agent.activity(disk)).orElse(Activity.NONE),
+        balance::state);
   }
 
   /**

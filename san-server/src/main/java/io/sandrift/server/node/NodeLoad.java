@@ -45,7 +45,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -72,10 +71,8 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private final ServerSampler sampler;
   private final Qos qos;
   private final SimulatedLink link;
-  private volatile ServerAvailability availability = ServerAvailability.EVERYTHING;
+  private final LateParts late;
   private final CommandMetrics commands = new CommandMetrics(measurements);
-  private volatile Supplier<List<NodeIntake>> intakes = List::of;
-  private volatile Function<HostedLineage, Following> following = lineage -> Following.NOTHING;
   private volatile boolean hasLookedForLink;
   private volatile Optional<OwnLink> ownLink = Optional.empty();
   private final Membership membership;
@@ -94,6 +91,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     CuratorFramework zookeeper = storage.zookeeper();
     this.self = storage.self();
     this.clock = clock;
+    this.late = storage.late();
     this.store = disks.first().store();
     this.qos = access.qos();
     TargetPortals portals = cluster.portals();
@@ -169,17 +167,17 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         new ServerAvailability() {
           @Override
           public boolean isDraining(ServerId id) {
-            return availability.takesNoSessions(id);
+            return availability().takesNoSessions(id);
           }
 
           @Override
           public boolean isRemoved(ServerId id) {
-            return availability.isRemoved(id);
+            return availability().isRemoved(id);
           }
 
           @Override
           public Set<String> services(ServerId id) {
-            return availability.services(id);
+            return availability().services(id);
           }
         },
         clock);
@@ -191,9 +189,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   }
 
   /** Starts measuring and publishing load. */
-  void start(ServerAvailability known, Supplier<List<NodeIntake>> announced) {
-    availability = known;
-    intakes = announced;
+  void start() {
     monitor.start();
     nodes.start();
     link.start();
@@ -228,13 +224,20 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return ownLink;
   }
 
+  /** What follows a volume's session to another server; nothing before the data planner starts. */
   Following following(HostedLineage lineage) {
-    return following.apply(lineage);
+    return late.balanceAgent
+        .find()
+        .map(agent -> agent.following(lineage))
+        .orElse(Following.NOTHING);
   }
 
-  /** Connects the data planner, which starts later, and knows what follows a volume's session. */
-  void followWith(Function<HostedLineage, Following> planner) {
-    following = planner;
+  /** No server is known to be drained until this one is a member. */
+  private ServerAvailability availability() {
+    return late.distribution
+        .find()
+        .map(ServerAvailability.class::cast)
+        .orElse(ServerAvailability.EVERYTHING);
   }
 
   /** Returns the directory of which servers share a machine. */
@@ -255,13 +258,19 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     OperationalStatus status;
     if (!store.isHealthy()) {
       status = OperationalStatus.IMPAIRED;
-    } else if (availability.isDraining(self)) {
+    } else if (availability().isDraining(self)) {
       status = OperationalStatus.DRAINING;
     } else {
       status = OperationalStatus.SERVING;
     }
     return Optional.of(
-        new ServiceMessage(self, status, availability.services(self), last, intakes.get(), null));
+        new ServiceMessage(
+            self,
+            status,
+            availability().services(self),
+            last,
+            late.distribution.get().announcedIntakes(),
+            null));
   }
 
   /** Registers an intake in this node's list; empty if no control process keeps such a list. */
@@ -280,12 +289,12 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
 
   /** Whether a server is being drained. */
   boolean isDraining(ServerId id) {
-    return availability.isDraining(id);
+    return availability().isDraining(id);
   }
 
   /** Whether that drain is a removal. */
   boolean isRemoved(ServerId id) {
-    return availability.isRemoved(id);
+    return availability().isRemoved(id);
   }
 
   /** Whether a server's latest sample says that its store accepts no writes. */

@@ -92,10 +92,10 @@ record NodeMonitoring(
           () -> open.get().map(Alert::server).filter(self.value()::equals).count());
     }
     Counter refusals = metrics.counter(ServerMetrics.LOGINS_REFUSED);
-    cluster
-        .portals()
-        .server()
-        .setRefusalListener(
+    storage
+        .late()
+        .refusals
+        .set(
             (client, initiator, target, reason) -> {
               refusals.inc();
               trail.refused(
@@ -118,7 +118,7 @@ record NodeMonitoring(
             volumes.data().disks().classes()::rebuildMargins);
     StarvationWatch starvation =
         parts.add(new StarvationWatch(self, new Worker("starvation"), metrics));
-    queries.status().followAlerts(alerts);
+    storage.late().alerts.set(alerts);
     return new NodeMonitoring(
         trends, promises, capacity, disks, writable, alerts, starvation, cluster.membership());
   }

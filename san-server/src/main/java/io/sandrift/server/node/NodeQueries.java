@@ -57,7 +57,8 @@ record NodeQueries(
             cluster.portals()::sessions,
             balancing.isolation()::isolationReason,
             scrub::problem,
-            volumes.data().disks().service()::settledStatuses);
+            volumes.data().disks().service()::settledStatuses,
+            storage.late().alerts::find);
     ZooKeeperConnectionState link =
         parts.add(
             new ZooKeeperConnectionState(

@@ -36,8 +36,8 @@ final class NodeStatus implements ServerStatus {
   private final Supplier<Optional<String>> isolation;
   private final Supplier<Optional<String>> damage;
   private final Supplier<List<DiskView>> diskStatuses;
+  private final Supplier<Optional<Alerts>> alerts;
   private volatile @Nullable Registered registered;
-  private volatile @Nullable Alerts alerts;
 
   /**
    * @param sessions counts the sessions of this server
@@ -49,7 +49,9 @@ final class NodeStatus implements ServerStatus {
       IntSupplier sessions,
       Supplier<Optional<String>> isolation,
       Supplier<Optional<String>> damage,
-      Supplier<List<DiskView>> diskStatuses) {
+      Supplier<List<DiskView>> diskStatuses,
+      Supplier<Optional<Alerts>> alerts) {
+    this.alerts = alerts;
     this.disks = disks;
     this.store = disks.first().store();
     this.trashBytes = trashBytes;
@@ -67,21 +69,14 @@ final class NodeStatus implements ServerStatus {
     registered = new Registered(self, membership);
   }
 
-  /** Gives the cluster's alerts, which are set up later than this object. */
-  void followAlerts(Alerts started) {
-    alerts = started;
-  }
-
   @Override
   public StarvedServers starved() {
-    Alerts known = alerts;
-    return known == null ? StarvedServers.NONE : StarvedServers.in(known.open());
+    return alerts.get().map(known -> StarvedServers.in(known.open())).orElse(StarvedServers.NONE);
   }
 
   @Override
   public Set<ServerId> lostWhileStarved() {
-    Alerts known = alerts;
-    return known == null ? Set.of() : known.lostWhileStarved();
+    return alerts.get().map(Alerts::lostWhileStarved).orElse(Set.of());
   }
 
   @Override

@@ -31,13 +31,16 @@ import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
@@ -91,7 +94,8 @@ final class PeerNetworking implements AutoCloseable {
       ServerId self,
       CuratorFramework zookeeper,
       Membership membership,
-      TargetServer target)
+      TargetServer target,
+      Function<VolumeId, CompletableFuture<?>> opener)
       throws SetupException {
     PeerSecurity security = PeerTls.security(settings, ClusterSecret.find(settings, zookeeper));
     PeerLimits usual = PeerLimits.DEFAULT;
@@ -135,8 +139,9 @@ final class PeerNetworking implements AutoCloseable {
             limits,
             lanes,
             target.eventLoops(),
-            isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
-    server.countIn(target.dataInFlight());
+            isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
+            new PeerServer.Serving(target.dataInFlight(), opener));
+
     Optional<HostPort> advertised = settings.get(ServerSettings.PEER_ADVERTISED_ADDRESS);
     List<EventLoopGroup> loops = List.of(callLoop, bulkLoop, secondaryLoops, replicaLoop);
     HostPort address;

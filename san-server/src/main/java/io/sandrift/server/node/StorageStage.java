@@ -38,6 +38,7 @@ import org.apache.curator.framework.CuratorFramework;
  *
  * @param catalogCache the in-memory copy of the catalog, which is still loading
  * @param catalog how the data directory and ZooKeeper compare
+ * @param late the parts of later stages that earlier ones call
  */
 record StorageStage(
     DataDirectory directory,
@@ -45,7 +46,8 @@ record StorageStage(
     Ensemble ensemble,
     CuratorFramework zookeeper,
     CatalogCache catalogCache,
-    StartupCatalogCheck catalog) {
+    StartupCatalogCheck catalog,
+    LateParts late) {
 
   static StorageStage open(NodeSettings settings, ZooKeeperWait wait, CloseableStack parts)
       throws SetupException {
@@ -66,7 +68,8 @@ record StorageStage(
     Ensemble ensemble;
     CuratorFramework zookeeper;
     CatalogCache catalogCache;
-    ConnectionGate gate = new ConnectionGate();
+    LateParts late = new LateParts();
+    ConnectionGate gate = new ConnectionGate(late.catalogCheck::find);
     try {
       ensemble = ensemble(settings, directory, parts);
       zookeeper = connect(settings, wait, ensemble, gate, directory, parts);
@@ -78,8 +81,8 @@ record StorageStage(
     Disk disk = result(opening);
     StartupCatalogCheck catalog =
         StartupCatalogCheck.run(settings, directory, disk, zookeeper, catalogCache, parts);
-    gate.guardBy(catalog.check()::admits);
-    return new StorageStage(directory, disk, ensemble, zookeeper, catalogCache, catalog);
+    late.catalogCheck.set(catalog.check()::admits);
+    return new StorageStage(directory, disk, ensemble, zookeeper, catalogCache, catalog, late);
   }
 
   /**

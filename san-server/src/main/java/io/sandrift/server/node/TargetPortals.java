@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.sandrift.iscsi.text.ParameterProposal;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.iscsi.text.TextLimits;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.TargetLimits;
 import io.sandrift.server.iscsi.TargetServer;
@@ -39,13 +40,14 @@ final class TargetPortals implements AutoCloseable {
   private static final int IMMEDIATE_COMMANDS = 32;
 
   private final NodeSettings settings;
-  private final PresentedTargets targets = new PresentedTargets();
+  private final PresentedTargets targets;
   private final TargetServer server;
   private final GroupPortals group;
   private final HostNetworks networks;
   private final List<HostPort> portals = new CopyOnWriteArrayList<>();
 
-  TargetPortals(NodeSettings settings) throws SetupException {
+  TargetPortals(NodeSettings settings, ServerId self, LateParts late) throws SetupException {
+    this.targets = new PresentedTargets(name -> late.targetSearch.get().search(name));
     this.settings = settings;
     this.group = new GroupPortals(settings, false);
     this.networks = HostNetworks.of(settings);
@@ -55,7 +57,8 @@ final class TargetPortals implements AutoCloseable {
             targetLimits(settings),
             sessionLimits(settings),
             loginSettings(settings),
-            proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
+            proxies(settings.get(ServerSettings.LIMIT_PROXIES)),
+            new NodeTargetServices(self, late));
   }
 
   /** The target server, whose event loops connections to other servers share. */

@@ -14,11 +14,11 @@ import io.sandrift.server.hosting.idle.IdleVolumes;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.hosting.standby.StandbyVolumes;
 import io.sandrift.server.iscsi.access.AccessLists;
-import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.monitoring.clock.ClockWatch;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cache.CachedCatalog;
@@ -68,7 +68,10 @@ record VolumeStage(
             catalogCache);
     ClockWatch clocks = parts.add(clockWatch(settings, storage, cluster, clock));
     NodeAccess access = NodeAccess.open(settings, storage, cluster, clocks.comparison(), parts);
+    storage.late().guard.set(access.guard());
+    storage.late().qos.set(access.qos());
     NodeData data = NodeData.open(settings, storage, cluster, catalog, access, clock, parts);
+    storage.late().commands.set(data.load().commands());
     VolumePlacer placer = placer(settings, storage, cluster, data);
     VolumeOpener opener = opener(settings, storage, cluster, data, placer, clocks.comparison());
     Hosting hosting =
@@ -79,8 +82,9 @@ record VolumeStage(
                 catalogCache,
                 access.targets(),
                 data.online(),
-                onOnline,
+                hooks(access.lists(), data.guard(), onOnline),
                 settings.get(ServerSettings.VOLUME_KEEP_OPEN)));
+    storage.late().hosting.set(hosting);
     IdleVolumes idle =
         parts.add(
             new IdleVolumes(
@@ -96,23 +100,15 @@ record VolumeStage(
         .measurements()
         .register(ServerMetrics.VOLUMES_OPEN, () -> data.online().allHosted().size());
     data.load().measurements().register(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
-    bringOnline(catalogCache, access, data, hosting, idle, parts);
+    bringOnline(storage, access, data, hosting, idle, parts);
     TargetPortals portals = cluster.portals();
-    portals.targets().searchBy(new TargetSearch(access.lists(), hosting)::search);
+    storage.late().targetSearch.set(new TargetSearch(access.lists(), hosting));
     VolumeMaintenance upkeep =
         VolumeMaintenance.start(
             settings, storage, cluster, catalog, access, data, hosting, clocks, parts);
 
     access.qos().start();
     catalogCache.watch(access.qos());
-    portals
-        .server()
-        .start(
-            access.guard(),
-            PortalGroup.of(storage.self()),
-            access.qos(),
-            data.load().commands(),
-            cluster.resets()::broadcast);
     portals.listen();
     Disconnects disconnects =
         new Disconnects(
@@ -139,6 +135,18 @@ record VolumeStage(
         internalDisks(cluster),
         disconnects,
         upkeep.clock());
+  }
+
+  /** No volume is served before its access list is known. */
+  private static Hosting.Hooks hooks(
+      AccessLists lists, CatalogGuard guard, Consumer<Volume> onOnline) {
+    return new Hosting.Hooks(
+        lists::reread,
+        () -> {
+          lists.catchUp();
+          guard.saveChanges();
+        },
+        onOnline);
   }
 
   private static ClockWatch clockWatch(
@@ -197,7 +205,7 @@ record VolumeStage(
   }
 
   private static void bringOnline(
-      CatalogCache catalogCache,
+      StorageStage storage,
       NodeAccess access,
       NodeData data,
       Hosting hosting,
@@ -206,23 +214,18 @@ record VolumeStage(
       throws SetupException {
     AccessLists lists = access.lists();
     try {
-      catalogCache.start();
+      storage.catalogCache().start();
       lists.start();
       access.imports().start();
       access.users().start();
       access.sso().start();
       data.guard().start(clone -> lists.change(clone.id(), list -> list.opened(false)));
-      data.disks().start(hosting, data.online(), data.balance()::mode, parts);
+      data.disks().start(hosting, data.online(), data.balance(), parts);
 
-      // No volume is served before its access list is known.
-      hosting.start(
-          lists::reread,
-          () -> {
-            lists.catchUp();
-            data.guard().saveChanges();
-          });
+      hosting.start();
       lists.catchUp();
       idle.start();
+      storage.late().idle.set(idle);
       access.lost().start();
       access.abandoned().start(data.online()::hosted);
 

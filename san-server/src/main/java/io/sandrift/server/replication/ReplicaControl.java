@@ -35,10 +35,7 @@ public interface ReplicaControl {
     return 0;
   }
 
-  /** Sets the rate limiter of all resyncs. */
-  void setThrottle(ResyncThrottle pace);
-
-  /** Sets the listener for changes of a map or of a replica's role. It must not block. */
+  /** Adds a listener for changes of a map or of a replica's role. It must not block. */
   void onChange(Runnable listener);
 
   /**

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -100,13 +101,21 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       new TimeSlicer(VOLUMES_PER_SLICE, this::inNextTurn, System::nanoTime);
   private final Deferral publishingDeferral = new Deferral();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private volatile Runnable listener = () -> {};
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Map<VolumeId, Set<ServerId>> withoutSpace = Map.of();
 
   private volatile Set<PartitionId> heldBack = Set.of();
   private boolean wasHealthy = true;
   private boolean isTicking;
   private boolean isPublishing;
+
+  /**
+   * What keeps replication from slowing hosts down. Both are asked at each use.
+   *
+   * @param throttle the rate limiter of all resyncs
+   * @param slowReplicas says which slow replicas are to be kept out of their in-sync sets
+   */
+  public record Pacing(Supplier<ResyncThrottle> throttle, Supplier<SlowReplicas> slowReplicas) {}
 
   /**
    * @param hasLeases whether this machine's clock can be relied on
@@ -120,14 +129,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       RestoreChecks checks,
       Peers peers,
       boolean hasLeases,
-      Duration unsureWait) {
+      Duration unsureWait,
+      Pacing pacing) {
     this.disks = disks;
     this.store = disks.first().store();
     this.messages = peers.messages();
     this.splits = peers.splits();
     this.loop = new ReplicaLoop(messages.loop(), messages::borrowedLoop);
-    this.resyncs = new ResyncScheduler(self, loop);
-    this.environment = new ServerReplicaEnvironment(peers, loop, volumes, resyncs, checks);
+    this.resyncs = new ResyncScheduler(self, loop, pacing.throttle());
+    this.environment =
+        new ServerReplicaEnvironment(peers, loop, volumes, resyncs, checks, pacing.slowReplicas());
     this.context =
         new ReplicationContext(
             self,
@@ -146,11 +157,6 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             peers.suspect(),
             this::changed,
             partition -> heldBack.contains(partition));
-  }
-
-  /** Sets the source that says which slow replicas are to be kept out of their in-sync sets. */
-  public void follow(SlowReplicas copies) {
-    environment.follow(copies);
   }
 
   /** Answers other servers from now on. */
@@ -208,7 +214,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     if (!isPublishing) {
       isPublishing = loop.after(PUBLISH_EVERY, this::publish);
     }
-    listener.run();
+    listeners.forEach(Runnable::run);
   }
 
   /** A timer, unlike a task, lets the loop read its sockets first. */
@@ -494,13 +500,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   @Override
-  public void setThrottle(ResyncThrottle pace) {
-    resyncs.setThrottle(pace);
-  }
-
-  @Override
-  public void onChange(Runnable newListener) {
-    listener = newListener;
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +98,7 @@ final class ResyncScheduler {
   private final Map<ServerId, Integer> receivers = new HashMap<>();
 
   private final AtomicLong bytes = new AtomicLong();
-  private volatile ResyncThrottle pace = (volume, partition, to, count) -> 0;
+  private final Supplier<ResyncThrottle> pace;
   private volatile double bytesPerSecond;
   private long begun;
   private int inFlight;
@@ -110,17 +111,14 @@ final class ResyncScheduler {
   /** Whether that limit has held a grain back since it last changed. */
   private boolean isWindowFull;
 
-  ResyncScheduler(ServerId self, ReplicaLoop loop) {
+  ResyncScheduler(ServerId self, ReplicaLoop loop, Supplier<ResyncThrottle> pace) {
+    this.pace = pace;
     this.self = self;
     this.loop = loop;
   }
 
-  void setThrottle(ResyncThrottle newPace) {
-    pace = newPace;
-  }
-
   boolean hasLowRate(PartitionId partition, ServerId to) {
-    return pace.hasLowRate(partition.volume(), partition.number(), to);
+    return pace.get().hasLowRate(partition.volume(), partition.number(), to);
   }
 
   /**
@@ -150,7 +148,7 @@ final class ResyncScheduler {
     }
     receivers.merge(resync.key.to(), change, Integer::sum);
     receivers.remove(resync.key.to(), 0);
-    pace.readsFrom(sources.size());
+    pace.get().readsFrom(sources.size());
   }
 
   /** A server has answered a renewal of leases, which travels behind the grains. */
@@ -209,7 +207,8 @@ final class ResyncScheduler {
         return;
       }
       PartitionId partition = resync.key.partition();
-      long wait = pace.nanosUntilAllowed(partition.volume(), partition.number(), resync.key.to());
+      long wait =
+          pace.get().nanosUntilAllowed(partition.volume(), partition.number(), resync.key.to());
       if (wait > 0) {
         resync.busy++;
         pause(resync, wait);
@@ -243,7 +242,8 @@ final class ResyncScheduler {
     long pause =
         count == 0
             ? 0
-            : pace.recordCopied(partition.volume(), partition.number(), resync.key.to(), count);
+            : pace.get()
+                .recordCopied(partition.volume(), partition.number(), resync.key.to(), count);
     if (pause > 0) {
       pause(resync, pause);
     } else {

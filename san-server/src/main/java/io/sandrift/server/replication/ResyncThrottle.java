@@ -7,6 +7,9 @@ import io.sandrift.volume.catalog.VolumeId;
 @FunctionalInterface
 public interface ResyncThrottle {
 
+  /** Lets resyncs run at full speed. */
+  ResyncThrottle NONE = (volume, partition, to, bytes) -> 0;
+
   /**
    * Counts bytes that are being copied.
    *

@@ -47,7 +47,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final Supplier<Set<ServerId>> servers;
   private final SplitBrainGuard splits;
   private final AtomicLong takeovers = new AtomicLong();
-  private volatile SlowReplicas slowCopies = SlowReplicas.NONE;
+  private final Supplier<SlowReplicas> slowCopies;
   private volatile Set<ServerId> left = Set.of();
 
   ServerReplicaEnvironment(
@@ -55,7 +55,9 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       ReplicaLoop loop,
       Map<VolumeId, LineageReplicas> volumes,
       ResyncScheduler resyncs,
-      RestoreChecks checks) {
+      RestoreChecks checks,
+      Supplier<SlowReplicas> slowCopies) {
+    this.slowCopies = slowCopies;
     this.messages = peers.messages();
     this.loop = loop;
     this.volumes = volumes;
@@ -65,14 +67,10 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
     this.splits = peers.splits();
   }
 
-  void follow(SlowReplicas copies) {
-    slowCopies = copies;
-  }
-
   @Override
   public boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others) {
     LineageReplicas volume =
-        slowCopies.isExcludedAsSlow(partition, server, others)
+        slowCopies.get().isExcludedAsSlow(partition, server, others)
             ? volumes.get(partition.volume())
             : null;
     return volume != null && others >= volume.minInSync();
@@ -82,7 +80,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   public void answeredAfter(ServerId server, long nanos) {
     // Under lag, the delay says nothing about the link.
     if (!StretchLevels.isLagging(stretchSince(server, runningTime() - nanos))) {
-      slowCopies.answeredAfter(server, nanos);
+      slowCopies.get().answeredAfter(server, nanos);
     }
     resyncs.answeredAfter(server, nanos);
   }
@@ -241,7 +239,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   /** Hosts' writes wait for a run that they touch, and a low rate is kept only in small steps. */
   @Override
   public int longestRun(PartitionId partition, ServerId to) {
-    return slowCopies.isEitherSlow(partition, to) || resyncs.hasLowRate(partition, to)
+    return slowCopies.get().isEitherSlow(partition, to) || resyncs.hasLowRate(partition, to)
         ? 1
         : HistoryPart.MAX_GRAINS;
   }
@@ -260,7 +258,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
         to,
         disk,
         inSync,
-        () -> slowCopies.isEitherSlow(partition, to),
+        () -> slowCopies.get().isEitherSlow(partition, to),
         new ResyncScheduler.Copy(grains, copy));
   }
 

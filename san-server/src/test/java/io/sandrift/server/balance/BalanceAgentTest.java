@@ -15,7 +15,6 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
-import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
@@ -71,9 +70,6 @@ class BalanceAgentTest {
         public void handOver(VolumeId volume, int partition, ServerId to) {}
 
         @Override
-        public void setThrottle(ResyncThrottle pace) {}
-
-        @Override
         public void onChange(Runnable listener) {}
 
         @Override
@@ -107,7 +103,12 @@ class BalanceAgentTest {
     table.start(true);
     qos =
         new Qos(
-            name -> Optional.empty(), name -> Optional.empty(), ENSEMBLE.client(), calls, List::of);
+            name -> Optional.empty(),
+            name -> Optional.empty(),
+            ENSEMBLE.client(),
+            calls,
+            List::of,
+            (volume, initiator) -> false);
     List<DiskList.Entry> entries =
         List.of(entry(Disk.FIRST, DiskList.DATA_DIRECTORY), entry(1, "missing"));
     BalanceAgent.Service service =

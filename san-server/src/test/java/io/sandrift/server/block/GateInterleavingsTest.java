@@ -117,7 +117,7 @@ class GateInterleavingsTest {
 
   static final class LoggingIn implements Interleavings.Race {
 
-    private final NexusGates gates = new NexusGates(request -> {});
+    private final NexusGates gates = new NexusGates(request -> {}, NoRecords::logins);
     private final Inside inside = new Inside();
     private final AtomicInteger answers = new AtomicInteger();
     private volatile NexusGate older;

@@ -30,7 +30,8 @@ class LineageGatesTest {
               0,
               List.of(entry(HERE), entry(HERE), entry(ELSEWHERE), entry(HERE)))
           .moved(3, List.of(ELSEWHERE), List.of(ELSEWHERE));
-  private final LineageGates volume = new LineageGates(HERE, new StripeLayout(UNIT, 4), store, map);
+  private final LineageGates volume =
+      new LineageGates(HERE, new StripeLayout(UNIT, 4), store, map, NoRecords.of(map.volume()));
   private final NexusGate gate = open("n", 1);
 
   @Test

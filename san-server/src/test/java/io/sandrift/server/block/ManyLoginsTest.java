@@ -24,17 +24,15 @@ class ManyLoginsTest {
     }
   }
 
-  private final NexusGates gates = new NexusGates(request -> {});
+  private final NexusGates gates = new NexusGates(request -> {}, this::readLogins);
   private final Map<String, Long> valid = new HashMap<>();
   private long lastEpoch;
   private boolean isZooKeeperUp = true;
 
-  ManyLoginsTest() {
-    gates.readLoginsBy(
-        () ->
-            isZooKeeperUp
-                ? CompletableFuture.completedFuture(new Logins(Map.copyOf(valid), lastEpoch))
-                : CompletableFuture.failedFuture(new UnavailableException("down")));
+  private CompletableFuture<ValidLogins> readLogins() {
+    return isZooKeeperUp
+        ? CompletableFuture.completedFuture(new Logins(Map.copyOf(valid), lastEpoch))
+        : CompletableFuture.failedFuture(new UnavailableException("down"));
   }
 
   @Test

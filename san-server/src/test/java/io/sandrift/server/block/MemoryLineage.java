@@ -42,7 +42,7 @@ public final class MemoryLineage implements HostedLineage, AllOpenLineages {
     this.map = map;
     this.newest = newest;
     this.memory = new MemoryReplica(volume.fixed().stripeUnitBytes());
-    owned = new LineageGates(self, layout(), memory, map);
+    owned = new LineageGates(self, layout(), memory, map, NoRecords.of(map.volume()));
     gate = login(1);
   }
 

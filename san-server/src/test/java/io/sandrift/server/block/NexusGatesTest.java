@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class NexusGatesTest {
 
   private final List<BlockRequest> admitted = new ArrayList<>();
-  private final NexusGates gates = new NexusGates(admitted::add);
+  private final NexusGates gates = new NexusGates(admitted::add, NoRecords::logins);
 
   @Test
   void aNexusThatIsNewIsLetInAtOnce() {
@@ -170,7 +170,7 @@ class NexusGatesTest {
   }
 
   private void oneRound(long seed, int logins) throws Exception {
-    NexusGates shared = new NexusGates(request -> {});
+    NexusGates shared = new NexusGates(request -> {}, NoRecords::logins);
     AtomicIntegerArray inside = new AtomicIntegerArray(logins + 1);
     AtomicInteger answered = new AtomicInteger();
     AtomicReference<String> broken = new AtomicReference<>();

@@ -28,7 +28,9 @@ class SnapshotGateTest {
       new Lineage(ID, 2, 2, List.of(new Branch(0, 0, null), new Branch(2, 1, ID)), MONDAY);
 
   private final List<BlockRequest> passed = new ArrayList<>();
-  private final SnapshotGate gate = new SnapshotGate(ID, passed::add);
+  private Lineage stored = Lineage.plain(ID);
+  private final SnapshotGate gate =
+      new SnapshotGate(ID, passed::add, () -> CompletableFuture.completedFuture(stored));
 
   @Test
   void aSnapshotIsNeverWritten() {
@@ -55,7 +57,8 @@ class SnapshotGateTest {
 
   @Test
   void anUnknownViewIsLookedUpAndServedAtTheNextAttempt() {
-    gate.begin(TAKEN, () -> CompletableFuture.completedFuture(ROLLED_BACK));
+    gate.begin(TAKEN);
+    stored = ROLLED_BACK;
     assertThat(ask(Operation.WRITE, 2)).isCompletedWithValue(IoStatus.MOVED);
     ask(Operation.WRITE, 2);
     assertThat(passed.get(0).view()).isEqualTo(new View(2, 2, View.NOW, new View(0, 1, 1, null)));
@@ -71,7 +74,8 @@ class SnapshotGateTest {
 
   @Test
   void aTakeoverWaitsForWritesThatKnowNothingOfTheSnapshot() {
-    gate.begin(Lineage.plain(ID), () -> CompletableFuture.completedFuture(TAKEN));
+    gate.begin(Lineage.plain(ID));
+    stored = TAKEN;
     ask(Operation.WRITE, 0);
     CompletableFuture<Void> ready = gate.refreshForTakeover();
     assertThat(ready).isNotDone();

@@ -109,7 +109,8 @@ class StageTest {
     ServerId self = new ServerId("a");
     PartitionMap map =
         new PartitionMap(VolumeId.random(), 0, List.of(PartitionState.first(List.of(self))));
-    LineageGates volume = new LineageGates(self, new StripeLayout(UNIT, 1), copying, map);
+    LineageGates volume =
+        new LineageGates(self, new StripeLayout(UNIT, 1), copying, map, NoRecords.of(map.volume()));
     List<NexusGate> logins = new ArrayList<>();
     volume.open("n", 1, 0, null, logins::add);
 

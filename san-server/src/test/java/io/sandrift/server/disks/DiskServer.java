@@ -14,6 +14,8 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.BalanceState;
+import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -80,7 +82,7 @@ final class DiskServer implements AutoCloseable {
             StoreOptions.DEFAULT.cache());
     registry = new DiskRegistry(zookeeper, id, () -> {});
     first = Disk.open(Disk.FIRST, data, options);
-    disks = new Disks(id, first, registry);
+    disks = new Disks(id, first, registry, (spec, map, all) -> all, this::trashBytes);
     catalogCache = new CatalogCache(zookeeper);
     catalogCache.start();
     hosting = new HostingServer(id, disks, zookeeper, catalogCache, cluster, () -> false);
@@ -107,7 +109,12 @@ final class DiskServer implements AutoCloseable {
             arrivals,
             hosting.hosting,
             hosting.online,
-            () -> BalanceMode.FULL);
+            new DiskService.ClusterState(
+                () -> BalanceMode.FULL,
+                lineage -> List.of(),
+                () -> false,
+                disk -> Activity.NONE,
+                () -> BalanceState.EMPTY));
     service.openDisks();
     hosting.start();
   }
@@ -227,5 +234,9 @@ final class DiskServer implements AutoCloseable {
     first.close();
     catalogCache.close();
     registry.close();
+  }
+
+  private long trashBytes(Disk disk) {
+    return hosting == null ? 0 : hosting.online.trash().bytesOn(disk.store()::allocatedBytes);
   }
 }

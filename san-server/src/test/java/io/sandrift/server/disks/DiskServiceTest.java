@@ -14,7 +14,6 @@ import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.catalog.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +40,7 @@ class DiskServiceTest {
     volume = DiskServer.createVolume(zookeeper, cluster);
     server = new DiskServer("a", directory, zookeeper, cluster);
     assertThat(server.write(volume, PARTITIONS)).isEqualTo(IoStatus.OK);
-    server.service.start(id -> List.of(), () -> false);
+    server.service.start();
     mount = server.addDisk("d1");
     server.service.drain(DiskList.DATA_DIRECTORY);
     awaitState(DiskList.DATA_DIRECTORY, DiskView.State.DRAINED);

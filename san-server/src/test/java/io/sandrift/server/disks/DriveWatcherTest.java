@@ -51,7 +51,7 @@ class DriveWatcherTest {
       opened.add(Disk.open(number, path, new StoreOptions(0, 0, 2)));
       opened.get(number).measure();
     }
-    disks = new Disks(SELF, opened.get(0), registry);
+    disks = new Disks(SELF, opened.get(0), registry, (spec, map, all) -> all, any -> 0);
     opened.subList(1, 3).forEach(disks::add);
     watcher = newWatcher();
   }

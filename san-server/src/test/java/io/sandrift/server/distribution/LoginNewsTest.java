@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.iscsi.pdu.Isid;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.login.Authentication;
@@ -34,7 +35,8 @@ class LoginNewsTest {
       IntStream.range(1, 100).mapToObj(i -> new ServerId("server-" + i)).toArray(ServerId[]::new);
   private static final ServerId CONTACTED = OTHERS[7];
 
-  private final PresentedTargets targets = new PresentedTargets();
+  private final PresentedTargets targets =
+      new PresentedTargets(name -> CompletableFuture.completedFuture(true));
   private final ScriptedPeers peers = new ScriptedPeers();
   private final FakeDistributionEnvironment environment = new FakeDistributionEnvironment(OTHERS);
   private final SessionOfTest session = new SessionOfTest(1);
@@ -55,7 +57,9 @@ class LoginNewsTest {
             zookeeper,
             peers,
             new DistributionLimits(limit, limit, limit, limit, 10),
-            Clock.systemUTC());
+            Clock.systemUTC(),
+            CheckedClock.trusting(Clock.systemUTC()),
+            (target, isOnThisMachine) -> {});
     distribution.beginServing();
     targets.publish(
         new Target(

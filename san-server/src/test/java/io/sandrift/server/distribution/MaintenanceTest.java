@@ -20,7 +20,7 @@ class MaintenanceTest {
 
   private Instant now = END.minusSeconds(3600);
   private final DrainFlags flags = new DrainFlags(ENSEMBLE.client());
-  private final Maintenance maintenance = new Maintenance(flags, () -> now);
+  private final Maintenance maintenance = new Maintenance(flags, CheckedClock.trusting(() -> now));
 
   @BeforeEach
   void start() {
@@ -75,11 +75,11 @@ class MaintenanceTest {
   void aClockThatOthersContradictEndsNoMaintenance() {
     maintenance.begin(A, END, "ann");
     Instant sure = now;
-    maintenance.checkBy(CheckedClock.trusting(() -> sure));
+    Maintenance checked = new Maintenance(flags, CheckedClock.trusting(() -> sure));
     now = END.plusSeconds(86_400);
 
-    maintenance.endOverdue();
+    checked.endOverdue();
 
-    assertThat(maintenance.ends()).containsKey(A);
+    assertThat(checked.ends()).containsKey(A);
   }
 }

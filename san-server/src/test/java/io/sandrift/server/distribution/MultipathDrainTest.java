@@ -6,6 +6,7 @@ import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.iscsi.text.SessionType;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.iscsi.LoginRoute;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
@@ -60,11 +61,13 @@ class MultipathDrainTest {
     distribution =
         new Distribution(
             environment,
-            new PresentedTargets(),
+            new PresentedTargets(name -> CompletableFuture.completedFuture(true)),
             CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1)),
             peers,
             new DistributionLimits(limit, limit, limit, limit, 10),
-            Clock.systemUTC());
+            Clock.systemUTC(),
+            CheckedClock.trusting(Clock.systemUTC()),
+            (target, isOnThisMachine) -> {});
     multipaths =
         new MultipathDrain(
             environment,

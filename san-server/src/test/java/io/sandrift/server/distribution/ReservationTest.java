@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.login.Authentication;
@@ -33,7 +34,8 @@ class ReservationTest {
   private static final ServerId MASTER = new ServerId("server-b");
   private static final String TARGET = "iqn.2026-11.io.sandrift:v";
 
-  private final PresentedTargets targets = new PresentedTargets();
+  private final PresentedTargets targets =
+      new PresentedTargets(name -> CompletableFuture.completedFuture(true));
   private final Line line = new Line();
   private final FakeDistributionEnvironment environment = new FakeDistributionEnvironment();
   private CuratorFramework zookeeper;
@@ -55,7 +57,9 @@ class ReservationTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(10),
                 10),
-            Clock.systemUTC());
+            Clock.systemUTC(),
+            CheckedClock.trusting(Clock.systemUTC()),
+            (target, isOnThisMachine) -> {});
     targets.publish(
         new Target(
             TARGET,

@@ -132,7 +132,7 @@ class SessionHandoverTest {
   @Tag("S8")
   void noMoveBeginsIfTheLoginWouldBeRefused() {
     SessionOfTest session = session();
-    session.session.checkLoginBy(() -> Optional.of("the list denies it"));
+    session.loginRefusal = Optional.of("the list denies it");
 
     assertThat(ended(move(session, B)).detail()).contains("the list denies it");
     assertThat(peers.calls).isEmpty();
@@ -147,7 +147,7 @@ class SessionHandoverTest {
         B,
         DistributionMessages.RESERVE,
         asked -> {
-          session.session.checkLoginBy(() -> Optional.of("the list denies it"));
+          session.loginRefusal = Optional.of("the list denies it");
           return DistributionMessages.Done.OK;
         });
 
@@ -159,7 +159,7 @@ class SessionHandoverTest {
   @Tag("S8")
   void aHostWhoseLoginWouldBeRefusedIsNotAskedToLogInAgain() {
     SessionOfTest session = session();
-    session.session.checkLoginBy(() -> Optional.of("the list denies it"));
+    session.loginRefusal = Optional.of("the list denies it");
 
     handover.askForLogout(session.session);
 

@@ -16,6 +16,7 @@ import io.sandrift.server.iscsi.session.SessionOwner;
 import io.sandrift.server.net.DataInFlight;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A session of an arbitrary initiator, whose connection ends in the test. */
 final class SessionOfTest implements AutoCloseable {
@@ -24,6 +25,7 @@ final class SessionOfTest implements AutoCloseable {
 
   final EmbeddedChannel channel = new EmbeddedChannel();
   final Session session;
+  Optional<String> loginRefusal = Optional.empty();
 
   SessionOfTest(int number) {
     String initiator = "iqn.2026-11.com.example:host-" + number;
@@ -45,16 +47,18 @@ final class SessionOfTest implements AutoCloseable {
             null);
     session =
         new Session(
-            new SessionIdentity(
-                initiator,
-                new Isid(number),
-                TARGET,
-                1,
-                number,
-                0,
-                SessionIdentity.idOf(initiator, new Isid(number), TARGET),
-                null),
-            parameters,
+            new Session.Login(
+                new SessionIdentity(
+                    initiator,
+                    new Isid(number),
+                    TARGET,
+                    1,
+                    number,
+                    0,
+                    SessionIdentity.idOf(initiator, new Isid(number), TARGET),
+                    null),
+                parameters,
+                () -> loginRefusal),
             new SessionLimits(8, 2, Duration.ofSeconds(60), Duration.ofSeconds(30)),
             new DataInFlight(1 << 20),
             channel,

@@ -124,7 +124,13 @@ final class ServerProcess implements AutoCloseable {
     Disk disk = Disk.open(number, files.get(number).opener(mounts.get(number), !isFirst));
     parts.push(disk);
     if (isFirst) {
-      disks = new Disks(machine.id, disk, machine.locations.forProcess(site, this::hasEnded));
+      disks =
+          new Disks(
+              machine.id,
+              disk,
+              machine.locations.forProcess(site, this::hasEnded),
+              (spec, map, all) -> all,
+              any -> 0);
     } else {
       disks.add(disk);
     }

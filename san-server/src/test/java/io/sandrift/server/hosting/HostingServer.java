@@ -21,7 +21,10 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
+import io.sandrift.server.net.peer.TestServing;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.ResyncThrottle;
+import io.sandrift.server.replication.SlowReplicas;
 import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disks;
@@ -31,6 +34,7 @@ import io.sandrift.volume.cache.CachedCatalog;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotPoint;
@@ -46,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -97,7 +102,15 @@ public final class HostingServer implements AutoCloseable {
     Lanes lanes =
         new Lanes(
             Map.of(Lanes.REPLICAS, replicaLoop.next()), Map.of(Lanes.REPLICAS, secondaryLoop));
-    peers = new PeerServer(id, security, PeerLimits.DEFAULT, lanes, io, Listener.class);
+    peers =
+        new PeerServer(
+            id,
+            security,
+            PeerLimits.DEFAULT,
+            lanes,
+            io,
+            Listener.class,
+            TestServing.openingBy(this::openForPeer));
     cluster.addresses.put(id, peers.listen(new InetSocketAddress("127.0.0.1", 0)));
     links =
         new PeerLinks(
@@ -121,7 +134,8 @@ public final class HostingServer implements AutoCloseable {
                 links::suspect,
                 SplitBrainGuard.NONE),
             cluster.hasLeases,
-            UNSURE_WAIT);
+            UNSURE_WAIT,
+            new Replication.Pacing(() -> ResyncThrottle.NONE, () -> SlowReplicas.NONE));
     VolumeOpener opener =
         new VolumeOpener(
             id,
@@ -137,7 +151,7 @@ public final class HostingServer implements AutoCloseable {
 
     VolumeCatalog catalog =
         new CachedCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), catalogCache);
-    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false);
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, Optional::empty);
     hosting =
         new Hosting(
             opener,
@@ -145,7 +159,7 @@ public final class HostingServer implements AutoCloseable {
             catalogCache,
             new FakePresentation(),
             online,
-            volume -> {},
+            new Hosting.Hooks(empty -> {}, () -> {}, volume -> {}),
             Duration.ofMillis(500),
             Integer.MAX_VALUE);
     snapshots =
@@ -161,7 +175,7 @@ public final class HostingServer implements AutoCloseable {
 
   public void start() {
     replication.start();
-    hosting.start(empty -> {}, () -> {});
+    hosting.start();
     snapshots.start(lineage -> {});
     scrubs.start(Duration.ofDays(7), 1 << 30, () -> {});
   }
@@ -242,5 +256,9 @@ public final class HostingServer implements AutoCloseable {
       SocketChannel accepted = javaChannel().accept();
       return accepted != null && connections.add(new Socket(this, accepted)) ? 1 : 0;
     }
+  }
+
+  private CompletableFuture<?> openForPeer(VolumeId lineage) {
+    return hosting.openForPeer(lineage);
   }
 }

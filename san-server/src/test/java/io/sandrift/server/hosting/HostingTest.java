@@ -27,7 +27,10 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
+import io.sandrift.server.net.peer.TestServing;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.ResyncThrottle;
+import io.sandrift.server.replication.SlowReplicas;
 import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disk;
@@ -43,6 +46,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -72,6 +76,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import javax.management.ObjectName;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -105,7 +110,13 @@ class HostingTest {
   private final PeerSecurity security = PeerSecurity.of(new byte[32]);
   private final PeerServer peers =
       new PeerServer(
-          SELF, security, PeerLimits.DEFAULT, Lanes.NONE, loops, NioServerSocketChannel.class);
+          SELF,
+          security,
+          PeerLimits.DEFAULT,
+          Lanes.NONE,
+          loops,
+          NioServerSocketChannel.class,
+          TestServing.ofPublished());
   private final PeerLinks links =
       new PeerLinks(
           SELF,
@@ -120,6 +131,8 @@ class HostingTest {
   private VolumeCatalog catalog;
   private Lineages lineages;
   private OnlineVolumes online;
+  private volatile Consumer<VolumeId> beforeEmpty = empty -> {};
+  private volatile Runnable beforeClone = () -> {};
   private ExtentStore store;
   private Disk dataDirectory;
 
@@ -153,7 +166,7 @@ class HostingTest {
   void existingVolumesAreOnlineWhenStartReturns() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       assertThat(volumes.served(volume.id()).online()).isTrue();
       assertThat(told).containsExactly("demo");
     }
@@ -162,7 +175,7 @@ class HostingTest {
   @Test
   void aVolumeCreatedLaterComesOnline() throws Exception {
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       Volume volume = catalog.create(SPEC).volume();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
       assertThat(volumes.served(volume.id()).urls()).hasSize(1);
@@ -174,7 +187,7 @@ class HostingTest {
   void aVolumeThatCouldNotBePresentedIsOnlineOnceItCan() throws Exception {
     presentation.isClassMissing = true;
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      follow(volumes);
+      volumes.start();
       Volume volume = catalog.create(SPEC).volume();
       await().atMost(SOON).until(() -> presentation.failed.contains(volume.id()));
       presentation.isClassMissing = false;
@@ -187,7 +200,7 @@ class HostingTest {
     Volume volume = catalog.create(SPEC).volume();
     store.replica(volume.id(), 2 * SPEC.fixed().stripeUnitBytes());
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      follow(volumes);
+      volumes.start();
       assertThat(online.unopened()).containsExactly(volume.id());
 
       store.delete(volume.id());
@@ -199,7 +212,7 @@ class HostingTest {
   @Test
   void aVolumeOfWhichZooKeeperDidNotTellIsFoundAndFollowedFromThenOn() throws Exception {
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofMillis(50))) {
-      follow(volumes);
+      volumes.start();
       Volume volume = catalog.create(SPEC).volume();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
       Volume grown = catalog.grow(volume.name(), 8 << 20).orElseThrow();
@@ -214,7 +227,7 @@ class HostingTest {
   void aVolumeThatTookADeletedOnesNameUntoldIsPresentedInItsPlace() throws Exception {
     Volume old = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofMillis(50))) {
-      follow(volumes);
+      volumes.start();
       catalog.delete(old.name());
       Volume volume = catalog.create(SPEC).volume();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
@@ -233,7 +246,7 @@ class HostingTest {
           return true;
         };
     try (Hosting volumes = volumes(beginningTheWatch(replacing), Duration.ofSeconds(10))) {
-      follow(volumes);
+      volumes.start();
       Volume volume = catalog.find(old.name()).orElseThrow();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
       assertThat(volumes.awaitGone(old.id(), SOON)).isTrue();
@@ -247,7 +260,7 @@ class HostingTest {
   @Test
   void aRecordThatCanNotBeReadKeepsNoOtherVolumeAway() throws Exception {
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofMillis(50))) {
-      follow(volumes);
+      volumes.start();
       for (int i = 0; i < 20; i++) {
         zookeeper
             .create()
@@ -289,7 +302,7 @@ class HostingTest {
   void aChangeThatCouldNotBeToldIsToldOnceItCan() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      follow(volumes);
+      volumes.start();
       presentation.isClassMissing = true;
       Volume grown = catalog.grow(volume.name(), 8 << 20).orElseThrow();
       await().atMost(SOON).until(() -> presentation.failed.contains(volume.id()));
@@ -303,7 +316,7 @@ class HostingTest {
   void aVolumeGrowsUnderThoseWhoHaveItMounted() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       Volume grown = catalog.grow(volume.name(), 8 << 20).orElseThrow();
       assertThat(volumes.awaitOnline(grown, SOON)).isTrue();
       assertThat(presentation.device(volume).length()).isEqualTo(8 << 20);
@@ -314,7 +327,7 @@ class HostingTest {
   void aDeletedVolumeIsWithdrawnAndItsSpaceComesBack() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       write(presentation.device(volume));
       assertThat(volumes.served(volume.id()).allocatedBytes()).isPositive();
       catalog.delete(volume.name());
@@ -328,12 +341,12 @@ class HostingTest {
   void aVolumeDeletedWhileTheServerWasDownIsFreedAtTheNextStart() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       write(presentation.device(volume));
     }
     catalog.delete(volume.name());
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       assertThat(store.volumes()).isEmpty();
     }
   }
@@ -342,7 +355,7 @@ class HostingTest {
   void aCatalogThatKnowsNothingOfAVolumeFreesNothing() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       write(presentation.device(volume));
       // As if ZooKeeper's data had been lost, or another ensemble's address had been set.
       removeWithoutMark("/sandrift/volumes/demo/partitions");
@@ -357,7 +370,7 @@ class HostingTest {
     for (int round = 0; round < 10; round++) {
       Volume volume = catalog.create(SPEC).volume();
       try (Hosting volumes = volumes()) {
-        follow(volumes);
+        volumes.start();
         catalog.delete(volume.name());
         assertThat(volumes.awaitGone(volume.id(), SOON)).isTrue();
       }
@@ -374,7 +387,7 @@ class HostingTest {
             LineageSpec.of(volume),
             () -> Collections.nCopies(SPEC.fixed().partitions(), elsewhere));
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       assertThat(volumes.served(volume.id()).online()).isTrue();
       assertThat(outcomeOfWriting(presentation.device(volume))).isEqualTo(IoStatus.UNAVAILABLE);
     }
@@ -383,7 +396,7 @@ class HostingTest {
   @Test
   void waitingForWhatDoesNotComeEnds() throws Exception {
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       Volume volume = catalog.create(SPEC).volume();
       Volume larger = catalog.grow(volume.name(), 8 << 20).orElseThrow();
       assertThat(volumes.awaitOnline(larger, SOON)).isTrue();
@@ -396,7 +409,7 @@ class HostingTest {
     zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/" + SELF);
     try (Hosting volumes = volumes();
         DeletionSweep sweep = sweep(volumes)) {
-      follow(volumes);
+      volumes.start();
       // What is made once stays: the places of all that comes and goes.
       comeAndGo(volumes, 0, 1);
       settle(sweep);
@@ -418,7 +431,7 @@ class HostingTest {
     zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/beta");
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       write(presentation.device(volume));
     }
     catalog.delete(volume.name());
@@ -429,7 +442,7 @@ class HostingTest {
     }
     try (Hosting volumes = volumes();
         DeletionSweep sweep = sweep(volumes)) {
-      follow(volumes);
+      volumes.start();
       assertThat(store.volumes()).isEmpty();
       settle(sweep);
       assertThat(catalog.isDeleted(volume.id())).isFalse();
@@ -442,7 +455,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       Volume clone = cloneOfMonday();
-      follow(volumes);
+      volumes.start();
       write(presentation.device(clone));
 
       catalog.delete(volume.name());
@@ -466,7 +479,7 @@ class HostingTest {
       Volume clone = cloneOfMonday();
       catalog.delete(volume.name());
 
-      follow(volumes);
+      volumes.start();
 
       write(presentation.device(clone));
       assertThat(store.volumes()).containsExactly(volume.id());
@@ -478,7 +491,7 @@ class HostingTest {
   void aLineageStaysOpenForACloneThatWasNotHeardOfYet() throws Exception {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofHours(1))) {
-      follow(volumes);
+      volumes.start();
       HostedLineage before = online.hosted(volume.id()).orElseThrow();
       Volume clone = cloneOfMonday();
       catalog.delete(volume.name());
@@ -498,7 +511,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       Volume clone = cloneOfMonday();
-      follow(volumes);
+      volumes.start();
 
       Volume grown = catalog.grow(clone.name(), 8 << 20).orElseThrow();
 
@@ -514,7 +527,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       Volume clone = cloneOfMonday();
-      follow(volumes);
+      volumes.start();
 
       StripedDevice first = logIn(volume, () -> {});
       StripedDevice second = logIn(clone, () -> {});
@@ -529,7 +542,7 @@ class HostingTest {
   void aRollbackEndsOldLoginsAndServesNewOnes() throws Exception {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
-      follow(volumes);
+      volumes.start();
       CompletableFuture<Void> ended = new CompletableFuture<>();
       StripedDevice old = logIn(volume, () -> ended.complete(null));
 
@@ -547,7 +560,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       lineages.publish(MONDAY, true);
-      follow(volumes);
+      volumes.start();
       assertThat(volumes.served(MONDAY).urls())
           .singleElement()
           .asString()
@@ -569,7 +582,7 @@ class HostingTest {
   void aSnapshotThatCouldNotBePresentedIsOnceItCan() throws Exception {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      follow(volumes);
+      volumes.start();
       presentation.isClassMissing = true;
       lineages.publish(MONDAY, true);
       await().atMost(SOON).until(() -> presentation.failed.contains(volume.id()));
@@ -599,13 +612,13 @@ class HostingTest {
     AtomicInteger tries = new AtomicInteger();
     AtomicBoolean isFailing = new AtomicBoolean(true);
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      volumes.start(
-          empty -> {},
+      beforeClone =
           () -> {
             if (isFailing.get()) {
               throw new UnavailableException("try " + tries.incrementAndGet());
             }
-          });
+          };
+      volumes.start();
       Volume clone = cloneOfMonday();
       await().atMost(SOON).until(() -> tries.get() > 1);
       assertThat(presentation.presented()).containsExactly(volume.id());
@@ -618,14 +631,11 @@ class HostingTest {
   void anEmptyVolumeIsPresentedOnlyAfterTheStepBeforeIt() throws Exception {
     List<Boolean> wasOnline = new CopyOnWriteArrayList<>();
     try (Hosting volumes = volumes()) {
-      volumes.start(empty -> wasOnline.add(volumes.served(empty).online()), () -> {});
+      beforeEmpty = empty -> wasOnline.add(volumes.served(empty).online());
+      volumes.start();
       assertThat(volumes.awaitOnline(catalog.create(SPEC).volume(), SOON)).isTrue();
       assertThat(wasOnline).containsOnly(false);
     }
-  }
-
-  private static void follow(Hosting volumes) {
-    volumes.start(empty -> {}, () -> {});
   }
 
   /** A volume that has the snapshot {@link #MONDAY}. */
@@ -692,7 +702,7 @@ class HostingTest {
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
     Disks disks = OneDisk.of(SELF, dataDirectory);
-    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false);
+    online = new OnlineVolumes(catalogCache, disks, (servers, since) -> false, Optional::empty);
     return new Hosting(
         new VolumeOpener(
             SELF,
@@ -714,7 +724,8 @@ class HostingTest {
                     id -> {},
                     SplitBrainGuard.NONE),
                 true,
-                Duration.ofMinutes(5)),
+                Duration.ofMinutes(5),
+                new Replication.Pacing(() -> ResyncThrottle.NONE, () -> SlowReplicas.NONE)),
             new VolumePlacer(
                 zookeeper,
                 List::of,
@@ -731,7 +742,10 @@ class HostingTest {
         catalogCache,
         presentation,
         online,
-        volume -> told.add(volume.name().value()),
+        new Hosting.Hooks(
+            empty -> beforeEmpty.accept(empty),
+            () -> beforeClone.run(),
+            volume -> told.add(volume.name().value())),
         lookEvery,
         Integer.MAX_VALUE);
   }

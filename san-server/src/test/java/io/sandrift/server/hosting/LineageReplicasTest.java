@@ -272,7 +272,7 @@ class LineageReplicasTest {
     write(0, 2 * UNIT);
     Replication source = servers.get(A).replication;
     AtomicInteger allowed = new AtomicInteger(3);
-    source.setThrottle(onlyPieces(allowed));
+    servers.get(A).throttle = onlyPieces(allowed);
     soon(
         () -> {
           source.place(volume.id(), 0, 1, List.of(A, B));
@@ -294,7 +294,7 @@ class LineageReplicasTest {
     write(0, SIZE);
     Replication source = servers.get(A).replication;
     AtomicInteger allowed = new AtomicInteger(20);
-    source.setThrottle(onlyPieces(allowed));
+    servers.get(A).throttle = onlyPieces(allowed);
     soon(
         () -> {
           source.place(volume.id(), 0, 1, List.of(A, B));

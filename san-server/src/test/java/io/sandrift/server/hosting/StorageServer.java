@@ -18,7 +18,10 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
+import io.sandrift.server.net.peer.TestServing;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.ResyncThrottle;
+import io.sandrift.server.replication.SlowReplicas;
 import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disk;
@@ -55,6 +58,7 @@ public final class StorageServer implements AutoCloseable {
   final ServerId id;
   public final ExtentStore store;
   public final Replication replication;
+  public volatile ResyncThrottle throttle = ResyncThrottle.NONE;
 
   /** The servers to which this one leaves its volume, though it keeps others. */
   public final Set<ServerId> yieldsTo = ConcurrentHashMap.newKeySet();
@@ -120,7 +124,14 @@ public final class StorageServer implements AutoCloseable {
     Lanes lanes =
         new Lanes(Map.of(Lanes.REPLICAS, replicaLoop.next()), Map.of(Lanes.REPLICAS, helpers));
     peers =
-        new PeerServer(id, security, PeerLimits.DEFAULT, lanes, io, NioServerSocketChannel.class);
+        new PeerServer(
+            id,
+            security,
+            PeerLimits.DEFAULT,
+            lanes,
+            io,
+            NioServerSocketChannel.class,
+            TestServing.ofPublished());
     addresses.put(id, peers.listen(new InetSocketAddress("127.0.0.1", 0)));
     links =
         new PeerLinks(
@@ -144,7 +155,8 @@ public final class StorageServer implements AutoCloseable {
                 links::suspect,
                 new ScriptedSplits()),
             hasLeases,
-            Duration.ofMinutes(5));
+            Duration.ofMinutes(5),
+            new Replication.Pacing(() -> throttle, () -> SlowReplicas.NONE));
     replication.start();
     opener =
         new VolumeOpener(

@@ -125,10 +125,10 @@ class LoginRoutingIT {
       PresentedTargets targets = target.target().directory();
       Target coming = targets.find(TestTarget.NAME);
       targets.withdraw(TestTarget.NAME);
-      targets.searchBy(
+      target.search =
           name ->
               CompletableFuture.runAsync(() -> targets.publish(coming))
-                  .thenApply(published -> true));
+                  .thenApply(published -> true);
 
       try (BlockDevice disk = initiator.open(url(target))) {
         assertThat(disk.sizeBytes()).isEqualTo(64L << 20);
@@ -142,7 +142,7 @@ class LoginRoutingIT {
         Initiator initiator = new Initiator(HASTY)) {
       PresentedTargets targets = target.target().directory();
       targets.withdraw(TestTarget.NAME);
-      targets.searchBy(name -> CompletableFuture.completedFuture(false));
+      target.search = name -> CompletableFuture.completedFuture(false);
 
       assertThatThrownBy(() -> initiator.open(url(target))).hasStackTraceContaining("0x0301");
     }
@@ -223,22 +223,20 @@ class LoginRoutingIT {
 
   private static void distribute(
       TestTarget target, Function<TargetAddress, CompletableFuture<LoginRoute>> route) {
-    target
-        .target()
-        .distributeBy(
-            new ClientDistribution() {
-              @Override
-              public CompletableFuture<LoginRoute> route(
-                  LoginQuery query, Target wanted, TargetAddress reached, InetAddress client) {
-                return route.apply(reached);
-              }
+    target.distribution =
+        new ClientDistribution() {
+          @Override
+          public CompletableFuture<LoginRoute> route(
+              LoginQuery query, Target wanted, TargetAddress reached, InetAddress client) {
+            return route.apply(reached);
+          }
 
-              @Override
-              public void began(Session session) {}
+          @Override
+          public void began(Session session) {}
 
-              @Override
-              public void ended(Session session) {}
-            });
+          @Override
+          public void ended(Session session) {}
+        };
   }
 
   private static TargetAddress address(TestTarget target) {

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /** A target with one disk of 64 MiB, on a real store and a real socket. */
 final class TestTarget implements AutoCloseable {
@@ -37,6 +38,45 @@ final class TestTarget implements AutoCloseable {
 
   /** So many logins find that the volume still waits behind others. */
   final AtomicInteger queuedLogins = new AtomicInteger();
+
+  volatile Function<String, CompletableFuture<Boolean>> search =
+      name -> CompletableFuture.completedFuture(true);
+  volatile ClientDistribution distribution = ClientDistribution.NONE;
+
+  private final class Services implements TargetServices {
+    @Override
+    public TargetGuard guard() {
+      return TargetGuard.NONE;
+    }
+
+    @Override
+    public int portalGroup() {
+      return PortalGroup.COMMON;
+    }
+
+    @Override
+    public SessionWatcher watcher() {
+      return new SessionWatcher() {};
+    }
+
+    @Override
+    public CommandMeter meter() {
+      return CommandMeter.NONE;
+    }
+
+    @Override
+    public ClientDistribution distribution() {
+      return distribution;
+    }
+
+    @Override
+    public RefusalListener refusals() {
+      return (client, initiator, name, reason) -> {};
+    }
+
+    @Override
+    public void wasColdReset(String name) {}
+  }
 
   private final ExtentStore store;
   private final ExecutorService work = Executors.newFixedThreadPool(2);
@@ -54,7 +94,7 @@ final class TestTarget implements AutoCloseable {
     DiskDeviceServer disk =
         new DiskDeviceServer(DiskIdentity.of(id, NAME), device, 512, new LoneUnit().shared(), work);
 
-    PresentedTargets targets = new PresentedTargets();
+    PresentedTargets targets = new PresentedTargets(name -> search.apply(name));
     targets.publish(
         new Target(
             NAME,
@@ -86,13 +126,8 @@ final class TestTarget implements AutoCloseable {
             limits,
             new SessionLimits(32, 8, nopInterval, nopTimeout),
             LoginSettings.DEFAULT,
-            address -> false);
-    target.start(
-        TargetGuard.NONE,
-        PortalGroup.COMMON,
-        new SessionWatcher() {},
-        CommandMeter.NONE,
-        name -> {});
+            address -> false,
+            new Services());
     portal = target.listen(new InetSocketAddress("127.0.0.1", 0), null);
   }
 

@@ -28,7 +28,14 @@ class NodeStatusTest {
   void aFullDiskIsAWarningAndNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 1L << 60, 2))) {
       NodeStatus status =
-          new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty, List::of);
+          new NodeStatus(
+              only(store),
+              () -> 0,
+              () -> 0,
+              Optional::empty,
+              Optional::empty,
+              List::of,
+              Optional::empty);
       assertThat(status.warnings()).singleElement().asString().startsWith("the disk is full");
       assertThat(status.obstacles()).containsExactly("the server is still starting");
     }
@@ -40,7 +47,13 @@ class NodeStatusTest {
       Files.delete(directory.resolve("store.json"));
       assertThat(
               new NodeStatus(
-                      only(store), () -> 0, () -> 0, Optional::empty, Optional::empty, List::of)
+                      only(store),
+                      () -> 0,
+                      () -> 0,
+                      Optional::empty,
+                      Optional::empty,
+                      List::of,
+                      Optional::empty)
                   .obstacles())
           .anySatisfy(obstacle -> assertThat(obstacle).contains("file system has failed"));
     }
@@ -51,7 +64,13 @@ class NodeStatusTest {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
       assertThat(
               new NodeStatus(
-                      only(store), () -> 0, () -> 0, Optional::empty, Optional::empty, List::of)
+                      only(store),
+                      () -> 0,
+                      () -> 0,
+                      Optional::empty,
+                      Optional::empty,
+                      List::of,
+                      Optional::empty)
                   .obstacles())
           .containsExactly("the server is still starting");
     }

@@ -23,8 +23,10 @@ class ResyncSchedulerTest {
   private static final VolumeId VOLUME = VolumeId.random();
   private static final ServerId RECEIVER = new ServerId("b");
   private final EmbeddedChannel time = new EmbeddedChannel();
+  private ResyncThrottle throttle = ResyncThrottle.NONE;
   private final ResyncScheduler turns =
-      new ResyncScheduler(new ServerId("self"), new ReplicaLoop(time.eventLoop(), Optional::empty));
+      new ResyncScheduler(
+          new ServerId("self"), new ReplicaLoop(time.eventLoop(), Optional::empty), () -> throttle);
   private final List<Integer> begun = new ArrayList<>();
   private final List<Consumer<Content>> ends = new ArrayList<>();
   private int slowPartitions;
@@ -96,7 +98,7 @@ class ResyncSchedulerTest {
   @Test
   void aPausedResyncHoldsNoOtherUp() {
     time.freezeTime();
-    turns.setThrottle((volume, partition, to, bytes) -> bytes);
+    throttle = (volume, partition, to, bytes) -> bytes;
     add(0, 1);
     time.runPendingTasks();
     ends.get(0).accept(new CopiedPart(CopiedPart.EMPTY_UNIT.history(), null, 512));

@@ -52,7 +52,7 @@ final class AdaptivePolicy implements BalancingPolicy {
           "adaptive",
           "By predicted pressure and locality; also moves established sessions, with damping.",
           AdaptiveRules.PARAMETERS,
-          (values, random) -> new AdaptivePolicy(AdaptiveRules.of(values), random));
+          (values, inputs) -> new AdaptivePolicy(AdaptiveRules.of(values), inputs));
 
   /** How many of the servers that hold most of a session's blocks are considered. */
   private static final int LOCAL_CANDIDATES = 2;
@@ -80,12 +80,14 @@ final class AdaptivePolicy implements BalancingPolicy {
   private final MoveHistory history;
   private final SessionAffinity affinity;
   private final LinkMoveSearch links;
-  private Function<ServerId, String> zones = server -> "";
-  private Predicate<ServerId> isStarved = server -> false;
+  private final Function<ServerId, String> zones;
+  private final Predicate<ServerId> isStarved;
 
-  AdaptivePolicy(AdaptiveRules rules, RandomGenerator random) {
+  AdaptivePolicy(AdaptiveRules rules, PolicyInputs inputs) {
     this.rules = rules;
-    this.random = random;
+    this.random = inputs.random();
+    this.zones = inputs.zones();
+    this.isStarved = inputs.isStarved();
     this.history = new MoveHistory(rules);
     this.links = new LinkMoveSearch(rules);
     this.affinity = new SessionAffinity(rules);
@@ -94,16 +96,6 @@ final class AdaptivePolicy implements BalancingPolicy {
   @Override
   public String name() {
     return KIND.name();
-  }
-
-  @Override
-  public void findZonesBy(Function<ServerId, String> zones) {
-    this.zones = zones;
-  }
-
-  @Override
-  public void findStarvedBy(Predicate<ServerId> isStarved) {
-    this.isStarved = isStarved;
   }
 
   private boolean isIn(String zone, ServerLoad server) {

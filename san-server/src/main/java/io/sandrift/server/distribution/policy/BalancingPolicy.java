@@ -1,26 +1,11 @@
 package io.sandrift.server.distribution.policy;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.SystemLoad;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** A distribution policy that also moves established sessions between servers. */
 public interface BalancingPolicy extends AllocationPolicy {
-
-  /**
-   * Sets the function that returns a server's zone, or the empty string for none. Until then, no
-   * server has a zone.
-   */
-  default void findZonesBy(Function<ServerId, String> zones) {}
-
-  /**
-   * Sets the test for servers that are starved of processor time. No session is moved to them,
-   * because its host would wait.
-   */
-  default void findStarvedBy(Predicate<ServerId> isStarved) {}
 
   /**
    * Examines the load once in each window, and returns the moves to make now, usually none.

@@ -33,7 +33,7 @@ public final class IntakePolicy implements AllocationPolicy {
           "intake",
           "All new clients go to one server, until its load passes a threshold.",
           IntakeRules.PARAMETERS,
-          IntakePolicy::new);
+          (values, inputs) -> new IntakePolicy(values, inputs.random()));
 
   private final IntakeRules rules;
   private final CandidateServers candidateServers = new CandidateServers();

@@ -29,7 +29,7 @@ final class LeastLoadedPolicy implements AllocationPolicy {
           "least-loaded",
           "The one with the lower predicted pressure of two that are drawn at random.",
           List.of(CHOICES),
-          (values, random) -> new LeastLoadedPolicy(values.integer(CHOICES), random));
+          (values, inputs) -> new LeastLoadedPolicy(values.integer(CHOICES), inputs.random()));
 
   private final int choices;
   private final RandomGenerator random;

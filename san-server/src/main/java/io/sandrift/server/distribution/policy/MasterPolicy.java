@@ -56,7 +56,7 @@ final class MasterPolicy implements AllocationPolicy {
           "master",
           "The best of all servers, by a weighted sum of many metrics.",
           List.of(PRESSURE, LATENCY, SESSIONS, CPU, NETWORK, STORAGE, GC, SIBLING, LOCALITY),
-          MasterPolicy::new);
+          (values, inputs) -> new MasterPolicy(values, inputs.random()));
 
   private final PolicyValues weights;
   private final double sibling;

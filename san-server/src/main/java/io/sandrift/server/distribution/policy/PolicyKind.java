@@ -3,7 +3,6 @@ package io.sandrift.server.distribution.policy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.random.RandomGenerator;
 
 /**
  * An available client distribution policy, with its description, its parameters and its factory.
@@ -11,13 +10,13 @@ import java.util.random.RandomGenerator;
  * @param name the name that users type
  * @param sentence describes the policy
  * @param parameters the policy's settings
- * @param factory creates the policy from validated values and a source of randomness
+ * @param factory creates the policy from validated values
  */
 public record PolicyKind(
     String name,
     String sentence,
     List<PolicyParameter> parameters,
-    BiFunction<PolicyValues, RandomGenerator, AllocationPolicy> factory) {
+    BiFunction<PolicyValues, PolicyInputs, AllocationPolicy> factory) {
 
   public PolicyKind {
     parameters = List.copyOf(parameters);

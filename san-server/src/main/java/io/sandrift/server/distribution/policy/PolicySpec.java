@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
@@ -43,7 +42,8 @@ public record PolicySpec(String policy, Map<String, String> values) {
                 .check(value));
     // Create the policy once and discard it, to detect values that conflict with each
     // other.
-    AllocationPolicy made = kind.factory().apply(new PolicyValues(values), new SplittableRandom(0));
+    PolicyInputs unused = new PolicyInputs(new SplittableRandom(0), server -> "", server -> false);
+    AllocationPolicy made = kind.factory().apply(new PolicyValues(values), unused);
     if (!made.name().equals(policy)) {
       throw new IllegalStateException("policy " + policy + " calls itself " + made.name());
     }
@@ -87,8 +87,8 @@ public record PolicySpec(String policy, Map<String, String> values) {
   }
 
   /** Makes the policy: one object for each type of service, used by one thread at a time. */
-  public AllocationPolicy create(RandomGenerator random) {
-    return kind().factory().apply(new PolicyValues(values), random);
+  public AllocationPolicy create(PolicyInputs inputs) {
+    return kind().factory().apply(new PolicyValues(values), inputs);
   }
 
   private static String parametersOf(PolicyKind kind) {

@@ -22,7 +22,7 @@ public final class RoundRobinPolicy implements AllocationPolicy {
           "round-robin",
           "Each server in turn, by id, whatever its load.",
           List.of(),
-          (values, random) -> new RoundRobinPolicy());
+          (values, inputs) -> new RoundRobinPolicy());
 
   private final CandidateServers candidateServers = new CandidateServers();
   private @Nullable ServerId last;

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>See docs/decisions/0014-unused-volumes-are-closed.md.
  */
-public final class IdleVolumes implements AutoCloseable {
+public final class IdleVolumes implements OnlineVolumes.Opener, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(IdleVolumes.class);
   private static final Topic<Open, Boolean> OPEN =
@@ -157,7 +157,7 @@ public final class IdleVolumes implements AutoCloseable {
         (from, open) ->
             openHere(new VolumeId(open.lineage()), Duration.ofMillis(open.millis()))
                 .thenApply(opened -> true));
-    volumes.openBy(id -> openEverywhere(id, closeAfter));
+
     volumes
         .known()
         .watch(
@@ -165,6 +165,11 @@ public final class IdleVolumes implements AutoCloseable {
               changed.add(id);
               roundAfter(AFTER_CHANGE);
             });
+  }
+
+  @Override
+  public CompletableFuture<HostedLineage> open(VolumeId id) {
+    return openEverywhere(id, closeAfter);
   }
 
   /** Must be called every few seconds. Each call triggers a round, if there may be work. */

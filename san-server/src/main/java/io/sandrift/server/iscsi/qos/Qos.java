@@ -43,17 +43,21 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   private long measuredNanos = System.nanoTime();
   private volatile long guaranteedIops;
   private volatile List<NeighbourLimit> lowered = List.of();
-  private volatile BiPredicate<Volume, String> isCopying = (volume, initiator) -> false;
+  private final BiPredicate<Volume, String> isCopying;
 
   /**
    * @param volumes finds a target's volume in memory
+   * @param isCopying whether an initiator only copies a volume, as an import or an export does;
+   *     must not block
    */
   public Qos(
       Function<VolumeName, Optional<Volume>> volumes,
       Function<VolumeName, Optional<Volume>> byName,
       CuratorFramework zookeeper,
       PeerCalls peers,
-      Supplier<List<ServerId>> otherServers) {
+      Supplier<List<ServerId>> otherServers,
+      BiPredicate<Volume, String> isCopying) {
+    this.isCopying = isCopying;
     this.volumes = volumes;
     this.byName = byName;
     this.classes = new ClassLimits(zookeeper);
@@ -104,14 +108,6 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   public Traffic useOf(String name) {
     MountedVolume volume = mounted.get(name);
     return volume == null ? Traffic.NONE : volume.rates();
-  }
-
-  /**
-   * Sets the test for whether an initiator only copies a volume, as an import or an export does. It
-   * must not block.
-   */
-  public void findCopyingBy(BiPredicate<Volume, String> isCopying) {
-    this.isCopying = isCopying;
   }
 
   /**

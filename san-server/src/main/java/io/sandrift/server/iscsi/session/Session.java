@@ -83,7 +83,7 @@ public final class Session {
   private final SessionLimits limits;
   private final Channel channel;
   private volatile @Nullable InetAddress client;
-  private volatile Supplier<Optional<String>> loginRefusal = Optional::empty;
+  private final Supplier<Optional<String>> loginRefusal;
   private final Ticker clock;
   private final SessionOwner owner;
   private final DataFlow flow;
@@ -128,17 +128,25 @@ public final class Session {
    */
   public record FirstNumbers(int expCmdSn, int statSn) {}
 
+  /**
+   * What the login has settled.
+   *
+   * @param refusal answers {@link #loginRefusal}; called on any thread, and must not block
+   */
+  public record Login(
+      SessionIdentity identity, SessionParameters parameters, Supplier<Optional<String>> refusal) {}
+
   public Session(
-      SessionIdentity identity,
-      SessionParameters parameters,
+      Login login,
       SessionLimits limits,
       DataInFlight dataInFlight,
       Channel channel,
       TextPhase text,
       FirstNumbers first,
       SessionOwner owner) {
-    this.identity = identity;
-    this.parameters = parameters;
+    this.identity = login.identity();
+    this.parameters = login.parameters();
+    this.loginRefusal = login.refusal();
     this.limits = limits;
     this.channel = channel;
     this.clock = channel.eventLoop().ticker();
@@ -247,11 +255,6 @@ public final class Session {
   /** Records the real client address of a connection that another server relays. */
   public void relayedFor(InetAddress itsClient) {
     client = itsClient;
-  }
-
-  /** Sets what answers {@link #loginRefusal}. It is called on any thread, and must not block. */
-  public void checkLoginBy(Supplier<Optional<String>> refusal) {
-    loginRefusal = refusal;
   }
 
   /**

@@ -47,10 +47,19 @@ public final class PeerServer implements AutoCloseable {
   private final TopicHandlers topics;
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger count = new AtomicInteger();
-  private volatile DataInFlight dataInFlight = new DataInFlight(DataInFlight.limit(0));
-  private volatile Function<VolumeId, CompletableFuture<?>> opener =
-      id -> CompletableFuture.completedFuture(null);
+  private final Serving serving;
   private @Nullable Channel listening;
+
+  /**
+   * What serving other servers' reads and writes needs.
+   *
+   * @param dataInFlight the memory budget for their requests
+   * @param opener opens a lineage that isn't published. It doesn't block, and completes soon, once
+   *     the lineage is published or has failed to open
+   */
+  public record Serving(
+      DataInFlight dataInFlight, Function<VolumeId, CompletableFuture<?>> opener) {}
+
   private volatile boolean isClosed;
 
   /**
@@ -64,8 +73,9 @@ public final class PeerServer implements AutoCloseable {
       PeerLimits limits,
       Lanes lanes,
       EventLoopGroup eventLoops,
-      Class<? extends ServerChannel> channelType) {
-    this(self, security, limits, lanes, eventLoops, channelType, PeerVersions.OURS);
+      Class<? extends ServerChannel> channelType,
+      Serving serving) {
+    this(self, security, limits, lanes, eventLoops, channelType, serving, PeerVersions.OURS);
   }
 
   /**
@@ -78,7 +88,9 @@ public final class PeerServer implements AutoCloseable {
       Lanes lanes,
       EventLoopGroup eventLoops,
       Class<? extends ServerChannel> channelType,
+      Serving serving,
       PeerVersions versions) {
+    this.serving = serving;
     this.security = security;
     this.handshake = new Handshake(self, security.secret(), versions);
     this.topics = new TopicHandlers(self);
@@ -88,13 +100,8 @@ public final class PeerServer implements AutoCloseable {
     this.channelType = channelType;
   }
 
-  /** Sets the memory budget for peers' requests. Called before listening. */
-  public void countIn(DataInFlight all) {
-    dataInFlight = all;
-  }
-
   DataInFlight dataInFlight() {
-    return dataInFlight;
+    return serving.dataInFlight();
   }
 
   /**
@@ -123,17 +130,8 @@ public final class PeerServer implements AutoCloseable {
     volumes.remove(id);
   }
 
-  /**
-   * Sets the function that opens a volume when another server asks for it.
-   *
-   * @param byId doesn't block; completes soon, once the volume is published or has failed to open
-   */
-  public void openBy(Function<VolumeId, CompletableFuture<?>> byId) {
-    opener = byId;
-  }
-
   CompletableFuture<?> open(VolumeId id) {
-    return opener.apply(id);
+    return serving.opener().apply(id);
   }
 
   TopicHandlers topics() {

@@ -71,10 +71,19 @@ public final class DiskClasses implements AutoCloseable {
   private final Map<ServerId, Optional<Free>> heard = new ConcurrentHashMap<>();
 
   private volatile @Nullable Integer marginPercent;
-  private volatile LongSupplier arrivingBytes = () -> 0;
+  private final LongSupplier arrivingBytes;
 
+  /**
+   * @param arrivingBytes the size of the replicas that this server has agreed to take; must not
+   *     block
+   */
   public DiskClasses(
-      ServerId self, Supplier<Collection<ServerId>> members, Disks disks, PeerCalls peers) {
+      ServerId self,
+      Supplier<Collection<ServerId>> members,
+      Disks disks,
+      PeerCalls peers,
+      LongSupplier arrivingBytes) {
+    this.arrivingBytes = arrivingBytes;
     this.thread = Worker.deferrable("disk-classes");
     this.self = self;
     this.members = members;
@@ -83,7 +92,7 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   public void start(KnownLineages lineages) {
-    disks.chooseAmong(this::suitable);
+
     new PeerRpc(peers, thread)
         .serve(FREE, (from, any) -> CompletableFuture.completedFuture(free()));
     thread.every(REFRESH, () -> refresh(lineages));
@@ -178,11 +187,6 @@ public final class DiskClasses implements AutoCloseable {
     return margins;
   }
 
-  /** Says how large the replicas are that this server has agreed to take. That must not block. */
-  public void countArrivalsWith(LongSupplier bytes) {
-    arrivingBytes = bytes;
-  }
-
   private void refresh(KnownLineages lineages) {
     Collection<ServerId> all = members.get();
     estimateMargin(all, lineages);
@@ -271,7 +275,7 @@ public final class DiskClasses implements AutoCloseable {
    * Avoids disks on which the trash would have to be purged, if another disk of the class has free
    * space.
    */
-  private List<Disk> suitable(LineageSpec volume, PartitionMap map, List<Disk> candidates) {
+  public List<Disk> suitable(LineageSpec volume, PartitionMap map, List<Disk> candidates) {
     List<Disk> ofClass = fittingArrivals(map, ofClass(volume, map, candidates));
     if (ofClass.size() == 1) {
       return ofClass;

@@ -59,7 +59,7 @@ public final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
 
   /** Says which of some disks suit a lineage's new copies; at least one. Must not block. */
-  interface Suitable {
+  public interface Suitable {
     List<Disk> among(LineageSpec spec, PartitionMap map, List<Disk> candidates);
   }
 
@@ -71,14 +71,24 @@ public final class Disks {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final RandomGenerator random = new SplittableRandom();
   private volatile Map<VolumeId, Map<Integer, Integer>> planned = Map.of();
-  private volatile Consumer<VolumeId> onUnplaced = id -> {};
-  private volatile Suitable suitable = (spec, map, all) -> all;
-  private volatile ToLongFunction<Disk> trashBytes = disk -> 0;
+  private final List<Consumer<VolumeId>> unplacedListeners = new CopyOnWriteArrayList<>();
+  private final Suitable suitable;
+  private final ToLongFunction<Disk> trashBytes;
 
   /** The lineages of which ZooKeeper may have a correction that has failed. Guarded by this. */
   private final Set<VolumeId> inDoubt = new HashSet<>();
 
-  public Disks(ServerId self, Disk first, LocationRecords records) {
+  /**
+   * @param trashBytes how much of a disk the trash takes; must not block
+   */
+  public Disks(
+      ServerId self,
+      Disk first,
+      LocationRecords records,
+      Suitable suitable,
+      ToLongFunction<Disk> trashBytes) {
+    this.suitable = suitable;
+    this.trashBytes = trashBytes;
     this.self = self;
     this.first = first;
     this.records = records;
@@ -148,11 +158,6 @@ public final class Disks {
     return disk.foundClass().equals(DiskClass.NVME) && records.classOf(disk.number()).isEmpty();
   }
 
-  /** Says how much of a disk the trash takes. That must not block. */
-  public void countTrashWith(ToLongFunction<Disk> bytes) {
-    trashBytes = bytes;
-  }
-
   /** The one answer to how much of a disk is free. Asks the file system only of the first disk. */
   public Fullness fullness(Disk disk) {
     StoreUsage usage = disk.usage();
@@ -162,10 +167,6 @@ public final class Disks {
   /** Doesn't block. */
   public long trashBytes(Disk disk) {
     return trashBytes.applyAsLong(disk);
-  }
-
-  void chooseAmong(Suitable rule) {
-    suitable = rule;
   }
 
   /** Sets the disks that the planner wants for partitions, by lineage. Replaces the last call's. */
@@ -182,9 +183,13 @@ public final class Disks {
     listeners.add(listener);
   }
 
-  /** Tells one listener of open lineages that may need {@link #place}. It must not block. */
+  /** Tells a listener of open lineages that may need {@link #place}. It must not block. */
   public void onUnplaced(Consumer<VolumeId> listener) {
-    onUnplaced = listener;
+    unplacedListeners.add(listener);
+  }
+
+  private void reportUnplaced(VolumeId id) {
+    unplacedListeners.forEach(listener -> listener.accept(id));
   }
 
   // ---- Disks that come and go.
@@ -236,7 +241,7 @@ public final class Disks {
   public synchronized DiskRouter open(LineageSpec spec, PartitionMap map) throws StoreException {
     DiskRouter lineage = lineages.get(spec.id());
     if (lineage == null) {
-      lineage = new DiskRouter(self, spec, map, id -> onUnplaced.accept(id));
+      lineage = new DiskRouter(self, spec, map, this::reportUnplaced);
       correctLocations(spec, map, any -> true);
     }
     giveLocations(spec, map);
@@ -713,7 +718,7 @@ public final class Disks {
               "Volume '{}' can't use one of its disks now: {}",
               lineage.spec().name(),
               e.getMessage());
-          onUnplaced.accept(lineage.spec().id());
+          reportUnplaced(lineage.spec().id());
         }
       }
     } finally {

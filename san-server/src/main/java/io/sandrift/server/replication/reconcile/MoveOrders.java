@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -18,7 +19,7 @@ public final class MoveOrders {
 
   private final BooleanSupplier isHeldBack;
   private final Runnable onEnded;
-  private volatile Runnable onPosted = () -> {};
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Map<VolumeId, List<Move>> posted = Map.of();
   private volatile Map<VolumeId, Double> rates = Map.of();
   private volatile Map<PartitionId, Integer> ranks = Map.of();
@@ -48,7 +49,7 @@ public final class MoveOrders {
     }
     ranks = order;
     posted = limits.keySet().stream().collect(Collectors.groupingBy(Move::volumeId));
-    onPosted.run();
+    listeners.forEach(Runnable::run);
   }
 
   /** Empty unless the move is pending, and of a partition that this server leads. */
@@ -57,7 +58,7 @@ public final class MoveOrders {
   }
 
   void onPosted(Runnable listener) {
-    onPosted = listener;
+    listeners.add(listener);
   }
 
   boolean isHeldBack() {

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,8 +33,14 @@ class AdaptivePolicyTest {
 
   private static final Duration RESIDENCE = Duration.ofSeconds(120);
 
+  private static BalancingPolicy withStarved(Predicate<ServerId> isStarved) {
+    return (BalancingPolicy)
+        new PolicySpec("adaptive", Map.of())
+            .create(new PolicyInputs(new SplittableRandom(1), server -> "", isStarved));
+  }
+
   private static BalancingPolicy adaptive(Map<String, String> values, long seed) {
-    return (BalancingPolicy) new PolicySpec("adaptive", values).create(new SplittableRandom(seed));
+    return (BalancingPolicy) new PolicySpec("adaptive", values).create(Loads.inputs(seed));
   }
 
   private static BalancingPolicy adaptive(long seed) {
@@ -63,15 +71,14 @@ class AdaptivePolicyTest {
   @Test
   @Tag("D7")
   void noSessionMovesUntilTheServersAreNoLongerStarved() {
-    BalancingPolicy policy = adaptive(1);
-    VirtualCluster cluster = skewed(policy, 1, 2);
+    AtomicBoolean areStarved = new AtomicBoolean(true);
+    VirtualCluster cluster = skewed(withStarved(server -> areStarved.get()), 1, 2);
     cluster.session("away", "a", "b", time -> 1);
 
-    policy.findStarvedBy(server -> true);
     cluster.run(Duration.ofSeconds(60));
     assertThat(cluster.made).isEmpty();
 
-    policy.findStarvedBy(server -> false);
+    areStarved.set(false);
     cluster.run(Duration.ofSeconds(60));
     assertThat(cluster.imbalance()).isLessThanOrEqualTo(1.15);
   }
@@ -79,9 +86,7 @@ class AdaptivePolicyTest {
   @Test
   @Tag("D7")
   void sessionsLeaveAStarvedServerOnlyForACalmOne() {
-    BalancingPolicy policy = adaptive(1);
-    VirtualCluster cluster = skewed(policy, 1, 2);
-    policy.findStarvedBy(server -> !server.equals(Loads.id("c")));
+    VirtualCluster cluster = skewed(withStarved(server -> !server.equals(Loads.id("c"))), 1, 2);
 
     cluster.run(Duration.ofSeconds(60));
 

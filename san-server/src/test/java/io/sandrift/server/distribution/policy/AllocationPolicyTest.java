@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +30,7 @@ class AllocationPolicyTest {
   }
 
   private static AllocationPolicy policy(String name, long seed) {
-    return new PolicySpec(name, Map.of()).create(new SplittableRandom(seed));
+    return new PolicySpec(name, Map.of()).create(Loads.inputs(seed));
   }
 
   /** Servers of all kinds, "s0" to "s" + count. */

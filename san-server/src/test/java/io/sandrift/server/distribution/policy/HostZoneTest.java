@@ -22,14 +22,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HostZoneTest {
 
   private final BalancingPolicy policy =
-      (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(new SplittableRandom(1));
+      (BalancingPolicy)
+          new PolicySpec("adaptive", Map.of())
+              .create(
+                  new PolicyInputs(
+                      new SplittableRandom(1),
+                      server -> server.value().substring(0, 1),
+                      server -> false));
   private final VirtualCluster cluster = new VirtualCluster(policy, 1);
   private String zone = "e";
   private ServerId homeServer;
   private ServerId ownServer;
 
   HostZoneTest() {
-    policy.findZonesBy(server -> server.value().substring(0, 1));
     List.of("e1", "e2", "n1", "n2", "w1", "w2").forEach(server -> cluster.server(server, 32));
     cluster.noise = 0.1;
   }

@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class IntakePolicyTest {
 
   private final IntakePolicy policy =
-      (IntakePolicy) new PolicySpec("intake", Map.of()).create(new SplittableRandom(1));
+      (IntakePolicy) new PolicySpec("intake", Map.of()).create(Loads.inputs(1));
 
   private ServerId selected(SystemLoad load) {
     return policy.allocate(request(), load, NOW).orElseThrow().server();

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,7 @@ class LinkMovesTest {
   private static final double SPEED = 1200;
 
   private final BalancingPolicy policy =
-      (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(new SplittableRandom(1));
+      (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(Loads.inputs(1));
   private final List<LinkForecast.Demand> sessions = new ArrayList<>();
   private double latency = 0.1;
   private boolean isHostLocal;

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -67,8 +66,7 @@ final class LinkedCluster {
 
   /** Begins with the given number of sessions on each server, and links of 80 Mbit/s. */
   LinkedCluster(long seed, int... sessions) {
-    policy =
-        (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(new SplittableRandom(seed));
+    policy = (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(Loads.inputs(seed));
     random = new Random(seed);
     mbits = new double[sessions.length];
     failing = new double[sessions.length];

@@ -18,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 
 /**
  * Builds server loads for tests. The default server is alive, idle and ordinary; a test sets what
@@ -208,5 +209,10 @@ final class Loads {
         null,
         null,
         "");
+  }
+
+  /** For a cluster without zones, in which no server is starved. */
+  static PolicyInputs inputs(long seed) {
+    return new PolicyInputs(new SplittableRandom(seed), server -> "", server -> false);
   }
 }

@@ -14,7 +14,6 @@ import io.sandrift.load.view.SystemLoad;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +23,7 @@ class MasterPolicyTest {
   private final AllocationPolicy master = master(Map.of());
 
   private static AllocationPolicy master(Map<String, String> values) {
-    return new PolicySpec("master", values).create(new SplittableRandom(1));
+    return new PolicySpec("master", values).create(Loads.inputs(1));
   }
 
   private static ServerId selected(

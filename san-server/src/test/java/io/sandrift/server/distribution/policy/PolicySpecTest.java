@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +22,7 @@ class PolicySpecTest {
   @ParameterizedTest
   @MethodSource("kinds")
   void everyPolicyIsMadeWithItsDefaultsAndHasItsName(PolicyKind kind) {
-    AllocationPolicy policy = new PolicySpec(kind.name(), Map.of()).create(new SplittableRandom(1));
+    AllocationPolicy policy = new PolicySpec(kind.name(), Map.of()).create(Loads.inputs(1));
     assertThat(policy.name()).isEqualTo(kind.name());
   }
 

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SessionAffinityTest {
 
   private final BalancingPolicy policy =
-      (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(new SplittableRandom(1));
+      (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(Loads.inputs(1));
   private final VirtualCluster cluster = new VirtualCluster(policy, 1);
 
   private ServerId homeServer = Loads.id("a");

@@ -9,7 +9,6 @@ import io.sandrift.load.sample.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -175,7 +174,7 @@ class WaitingClientsTest {
     LinkedCluster cluster = new LinkedCluster(1, 4, 4, 4);
     cluster.mbits[0] = 20;
     cluster.watch(10);
-    AllocationPolicy policy = new PolicySpec(name, Map.of()).create(new SplittableRandom(1));
+    AllocationPolicy policy = new PolicySpec(name, Map.of()).create(Loads.inputs(1));
     if (policy instanceof IntakePolicy intake) {
       intake.assume(new IntakeState(Loads.GOLD, id(0), null, 1, cluster.now()));
     }
@@ -191,7 +190,7 @@ class WaitingClientsTest {
   @Tag("S10")
   void aServerThatWasHotGivesNothingAwayOnceTheClusterIsIdle() {
     BalancingPolicy policy =
-        (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(new SplittableRandom(1));
+        (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(Loads.inputs(1));
     VirtualCluster cluster = new VirtualCluster(policy, 1);
     cluster.server("a", 32);
     cluster.server("b", 32);

@@ -195,9 +195,14 @@ class SnapshotBarrierTest {
     Server(ServerId id) {
       gate =
           new LineageGates(
-                  id, new StripeLayout(1 << 16, 2), write -> layers.add(write.view().from()), map)
+                  id,
+                  new StripeLayout(1 << 16, 2),
+                  write -> layers.add(write.view().from()),
+                  map,
+                  new LineageGates.Records(
+                      CompletableFuture::new, () -> CompletableFuture.completedFuture(stored)))
               .snapshotGate();
-      gate.begin(stored, () -> CompletableFuture.completedFuture(stored));
+      gate.begin(stored);
       new SnapshotBarrierHandler(this, new Worker(clock.eventLoop())).serve(new PeerRpc(this));
     }
 

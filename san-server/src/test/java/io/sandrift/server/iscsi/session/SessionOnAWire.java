@@ -49,6 +49,7 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -152,8 +153,7 @@ abstract class SessionOnAWire {
             null);
     Session created =
         new Session(
-            identity,
-            parameters,
+            new Session.Login(identity, parameters, Optional::empty),
             limits,
             dataInFlight,
             channel,

@@ -57,6 +57,7 @@ class MixedVersionsTest {
             Lanes.NONE,
             loops,
             NioServerSocketChannel.class,
+            TestServing.ofPublished(),
             new PeerVersions(newestOfB == NEXT ? OLDEST : 1, newestOfB));
     InetSocketAddress address =
         server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

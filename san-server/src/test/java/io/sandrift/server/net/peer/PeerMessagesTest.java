@@ -45,7 +45,13 @@ class PeerMessagesTest {
   private final Set<Optional<EventLoop>> servedBy = ConcurrentHashMap.newKeySet();
   private final PeerServer server =
       new PeerServer(
-          B, SECURITY, PeerLimits.DEFAULT, lanes, sessions, NioServerSocketChannel.class);
+          B,
+          SECURITY,
+          PeerLimits.DEFAULT,
+          lanes,
+          sessions,
+          NioServerSocketChannel.class,
+          TestServing.ofPublished());
   private volatile CompletableFuture<byte[]> reply = CompletableFuture.completedFuture(new byte[0]);
   private CuttableLink link;
   private PeerLinks links;

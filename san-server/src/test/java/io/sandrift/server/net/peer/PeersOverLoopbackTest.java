@@ -27,6 +27,7 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.server.block.NoRecords;
 import io.sandrift.server.block.ProbeRequest;
 import io.sandrift.server.block.ReadCounts;
 import io.sandrift.server.block.RemotePrimary;
@@ -101,7 +102,8 @@ class PeersOverLoopbackTest {
   private final PartitionMap map =
       new PartitionMap(volume.id(), 0, List.of(PartitionState.first(List.of(B))));
   private final StripeLayout layout = new StripeLayout(UNIT, 1);
-  private final LineageGates owned = new LineageGates(B, layout, store, map);
+  private final LineageGates owned =
+      new LineageGates(B, layout, store, map, NoRecords.of(map.volume()));
   private final UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(true, true);
   private final FakeEpochs epochs = new FakeEpochs();
   private PeerServer server;
@@ -117,7 +119,8 @@ class PeersOverLoopbackTest {
             PeerLimits.DEFAULT,
             new Lanes(Map.of("apart", apart)),
             loops,
-            NioServerSocketChannel.class);
+            NioServerSocketChannel.class,
+            TestServing.ofPublished());
     server.publish(volume.id(), owned);
     link =
         new CuttableLink(server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
@@ -401,7 +404,8 @@ class PeersOverLoopbackTest {
             PeerLimits.DEFAULT,
             Lanes.NONE,
             loops,
-            NioServerSocketChannel.class);
+            NioServerSocketChannel.class,
+            TestServing.ofPublished());
     InetSocketAddress address =
         other.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     assertUnreachable(links(SECURITY, address), "server c answers at its address");

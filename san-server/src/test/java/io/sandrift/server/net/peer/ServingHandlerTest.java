@@ -19,6 +19,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MemoryReplica;
+import io.sandrift.server.block.NoRecords;
 import io.sandrift.server.net.DataInFlight;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.VolumeId;
@@ -56,7 +57,8 @@ class ServingHandlerTest {
           PeerLimits.DEFAULT,
           Lanes.NONE,
           loops,
-          NioServerSocketChannel.class);
+          NioServerSocketChannel.class,
+          TestServing.ofPublished());
   private final Handshake theirs = new Handshake(PEER, SECRET, PeerVersions.OURS);
   private final VolumeId volume = VolumeId.random();
   private final Logger log = (Logger) LoggerFactory.getLogger(ServingHandler.class);
@@ -77,7 +79,8 @@ class ServingHandlerTest {
             SELF,
             new StripeLayout(UNIT, 1),
             store,
-            new PartitionMap(volume, 0, List.of(PartitionState.first(List.of(SELF))))));
+            new PartitionMap(volume, 0, List.of(PartitionState.first(List.of(SELF)))),
+            NoRecords.of(volume)));
   }
 
   @AfterEach
@@ -220,8 +223,7 @@ class ServingHandlerTest {
   void aRequestBeyondItsUnitEndsTheConnectionAlsoWhenReadsWaitForRoom() {
     Queue<Runnable> store = new ArrayDeque<>();
     publish(new MemoryReplica(UNIT, store::add));
-    DataInFlight data = new DataInFlight(1 << 20);
-    server.countIn(data);
+    DataInFlight data = server.dataInFlight();
     data.share().take(data.limit());
     EmbeddedChannel channel = served();
     int handle = open(channel, 1).handle();
@@ -253,8 +255,7 @@ class ServingHandlerTest {
   void readsWaitForRoomAndPingsAreAnsweredMeanwhile() {
     Queue<Runnable> store = new ArrayDeque<>();
     publish(new MemoryReplica(UNIT, store::add));
-    DataInFlight data = new DataInFlight(1 << 20);
-    server.countIn(data);
+    DataInFlight data = server.dataInFlight();
     data.share().take(data.limit());
     EmbeddedChannel channel = served();
     int handle = open(channel, 1).handle();

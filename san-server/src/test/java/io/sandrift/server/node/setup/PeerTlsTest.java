@@ -18,6 +18,7 @@ import io.sandrift.server.net.peer.PeerLimits;
 import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
+import io.sandrift.server.net.peer.TestServing;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
 import java.io.InputStream;
@@ -75,7 +76,8 @@ class PeerTlsTest {
             PeerLimits.DEFAULT,
             new Lanes(Map.of("apart", APART)),
             LOOPS,
-            NioServerSocketChannel.class);
+            NioServerSocketChannel.class,
+            TestServing.ofPublished());
     address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     CallLinks serving = new CallLinks(server, links(PeerSecurity.of(SECRET)), LOOPS.next());
     serving.serve("echo", (from, request) -> CompletableFuture.completedFuture(request));

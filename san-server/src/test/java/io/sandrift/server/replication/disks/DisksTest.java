@@ -138,7 +138,7 @@ class DisksTest {
       Path path = directory.resolve("d" + number);
       opened.add(Disk.open(number, path, new StoreOptions(0, 0, 2)));
     }
-    disks = new Disks(SELF, opened.get(0), records);
+    disks = new Disks(SELF, opened.get(0), records, (spec, map, all) -> all, any -> 0);
     disks.add(opened.get(1));
   }
 

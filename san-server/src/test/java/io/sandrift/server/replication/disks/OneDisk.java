@@ -10,7 +10,7 @@ public final class OneDisk implements LocationRecords {
   private OneDisk() {}
 
   public static Disks of(ServerId self, Disk first) {
-    return new Disks(self, first, new OneDisk());
+    return new Disks(self, first, new OneDisk(), (spec, map, all) -> all, any -> 0);
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
-import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -182,9 +181,6 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   public int diskOf(VolumeId volume, int partition) {
     return partition % disks;
   }
-
-  @Override
-  public void setThrottle(ResyncThrottle pace) {}
 
   @Override
   public void onChange(Runnable listener) {}

@@ -174,7 +174,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
                   server -> 1),
               catalogCache,
               InstantSource.system());
-      storage.replication.setThrottle(repartitioner.resyncPace());
+      storage.throttle = repartitioner.resyncPace();
       reconciler =
           new Reconciler(
               new Reconciler.Local(

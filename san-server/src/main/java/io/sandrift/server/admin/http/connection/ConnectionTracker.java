@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.http.connection;
 
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -75,11 +76,23 @@ final class ConnectionTracker implements Connection.Listener {
   private final LongSupplier nanoTime;
   private final Map<Connection, Open> open = new ConcurrentHashMap<>();
   private final Map<InetAddress, Integer> ofAddress = new ConcurrentHashMap<>();
-  private volatile Runnable sweepSoon = () -> {};
+  private final Worker thread;
+  private final OnDemandTask sweeps;
 
-  ConnectionTracker(RequestLimits limits, LongSupplier nanoTime) {
+  /**
+   * @param sweepEvery how often late connections are closed, while there are any connections
+   */
+  ConnectionTracker(RequestLimits limits, LongSupplier nanoTime, Duration sweepEvery) {
     this.limits = limits;
     this.nanoTime = nanoTime;
+    this.thread = new Worker("admin-deadlines");
+    this.sweeps =
+        thread.whileNeeded(
+            sweepEvery,
+            () -> {
+              closeLate();
+              return !open.isEmpty();
+            });
   }
 
   @Override
@@ -93,7 +106,7 @@ final class ConnectionTracker implements Connection.Listener {
             ? remote.getAddress()
             : null;
     open.put(connection, new Open(connection, address));
-    sweepSoon.run();
+    sweeps.wake();
     if (address != null
         && ofAddress.merge(address, 1, Integer::sum) > limits.connectionsOfAddress()
         && !limits.isProxy().test(address)) {
@@ -134,17 +147,8 @@ final class ConnectionTracker implements Connection.Listener {
     return request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
   }
 
-  /** Closes late connections every so often, while there are any connections. */
-  LifeCycle sweeps(Duration every) {
-    Worker thread = new Worker("admin-deadlines");
-    sweepSoon =
-        thread.whileNeeded(
-                every,
-                () -> {
-                  closeLate();
-                  return !open.isEmpty();
-                })
-            ::wake;
+  /** Ends the sweeps when Jetty stops. */
+  LifeCycle lifeCycle() {
     return new AbstractLifeCycle() {
       @Override
       protected void doStop() {

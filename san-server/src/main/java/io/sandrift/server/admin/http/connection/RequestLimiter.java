@@ -34,7 +34,7 @@ public final class RequestLimiter {
 
   public RequestLimiter(RequestLimits limits) {
     this.limits = limits;
-    this.connections = new ConnectionTracker(limits, System::nanoTime);
+    this.connections = new ConnectionTracker(limits, System::nanoTime, Duration.ofSeconds(1));
   }
 
   /** The threads that Jetty is to have. */
@@ -67,7 +67,7 @@ public final class RequestLimiter {
     // The route reads a longer body on its own thread, or refuses it unread.
     gathering.exclude(request -> request.getLength() > limits.gatheredBytes());
     server.setHandler(connections.before(gathering));
-    server.addBean(connections.sweeps(Duration.ofSeconds(1)));
+    server.addBean(connections.lifeCycle());
     // Javalin adds one. It has nothing to check here, and would wake every second.
     server.getBeans(LowResourceMonitor.class).forEach(server::removeBean);
   }
