@@ -21,11 +21,35 @@ import java.util.stream.Stream;
  */
 final class LateCallbacks {
 
-  /** These wait for one request or step. Names begin below {@code io.sandrift.server}. */
-  private static final List<String> OF_ONE_REQUEST = List.of("block.NexusGate.whenQuiet");
+  /** These are the state of one request or step. Names begin below {@code io.sandrift.server}. */
+  private static final List<String> OF_ONE_REQUEST =
+      List.of(
+          "block.NexusGate.whenQuiet",
+          "iscsi.session.Task.awaited",
+          "replication.ReplicatedPartition.whenDrained",
+          "replication.protocol.DurableWrite.reply",
+          "replication.protocol.ReplicatedWrites$InFlightWrite.prepared",
+          "replication.protocol.UnfinishedWrites$Received.whenStored",
+          "scsi.sbc.LbaStatus.listener",
+          "scsi.sbc.SteppedWork.listener");
 
-  /** These follow a volume or a login that comes and goes while the server runs. */
-  private static final List<String> OF_ONE_OPENING = List.of("scsi.unit.SharedUnit.nexuses");
+  /** These change while the server runs, as volumes, logins, limits and disk moves come and go. */
+  private static final List<String> OF_ONE_OPENING =
+      List.of(
+          "block.NexusGate.onFenced",
+          "block.NexusGates.logins",
+          "iscsi.session.Session.device",
+          "iscsi.session.Session.volumeLimit",
+          "replication.disks.DiskRouter.listener",
+          "replication.reconcile.WatchedLineage.hosted",
+          "scsi.unit.SharedUnit.nexuses",
+          "store.request.StoreWrites.writeListener");
+
+  /**
+   * A disk's ledger opens after its store, and disks are added while the server runs. Without the
+   * ledger's marks, the log takes no write and retires no record.
+   */
+  private static final List<String> OF_ONE_DISK = List.of("store.logged.StoreLog.marks");
 
   private LateCallbacks() {}
 
@@ -35,14 +59,13 @@ final class LateCallbacks {
             .flatMap(type -> type.getFields().stream())
             .filter(field -> isCallback(field.getRawType()) && isSetLate(field))
             .map(field -> field.getFullName().substring("io.sandrift.server.".length()))
-            .filter(name -> !name.startsWith("store."))
             .toList();
 
     assertThat(found)
         .as(
             "callbacks that are set late; pass them to the constructor, through node.LateParts if there is a cycle")
         .containsExactlyInAnyOrderElementsOf(
-            Stream.of(OF_ONE_REQUEST, OF_ONE_OPENING).flatMap(List::stream).toList());
+            Stream.of(OF_ONE_REQUEST, OF_ONE_OPENING, OF_ONE_DISK).flatMap(List::stream).toList());
   }
 
   /** Collections, futures and sealed interfaces are data. */

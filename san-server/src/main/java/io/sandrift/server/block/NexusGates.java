@@ -47,7 +47,6 @@ final class NexusGates {
   private long floor;
   private boolean isRetired;
   private @Nullable ValidLogins logins;
-
   private boolean isReading;
 
   /**
@@ -213,7 +212,6 @@ final class NexusGates {
 
   /** Begins to read the valid logins, unless a read is in progress. */
   private void readLogins() {
-
     long floorBefore;
     synchronized (this) {
       if (isReading) {

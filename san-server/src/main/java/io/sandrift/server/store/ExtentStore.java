@@ -171,7 +171,7 @@ public final class ExtentStore implements AutoCloseable {
     DiskWaits waits = new DiskWaits(health.watch(), waitingReads, meter, probe::wake);
     this.gauges = new DiskGauges(meter, waits, new RequestLatencies(), new DiskFailureDetector());
 
-    this.syncer = new Syncer(index, waits.sync);
+    this.syncer = new Syncer(index, waits.sync, this::noteEnd);
     this.status = new SyncStatus(syncer, run, hasLostPower);
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
@@ -664,7 +664,7 @@ public final class ExtentStore implements AutoCloseable {
     }
     index.noteChecksumsValid();
     counter.begin(used);
-    syncer.start(this::noteEnd);
+    syncer.start();
     try {
       if (replay != null) {
         log.recover(replay, fileOpener);

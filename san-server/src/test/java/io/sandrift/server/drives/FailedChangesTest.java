@@ -57,7 +57,7 @@ class FailedChangesTest {
                   hasSyncFailed = true;
                 },
                 () -> {})
-            .open(directory.resolve(EXTENTS));
+            .open(directory.resolve(EXTENTS), spans -> {});
     file.write(blocks(4, 1), 0);
     file.sync();
     file.write(blocks(1, 2), BLOCK);

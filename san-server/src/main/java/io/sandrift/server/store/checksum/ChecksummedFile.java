@@ -70,10 +70,11 @@ public final class ChecksummedFile implements ExtentFile {
       ExtentFile data,
       ChecksumFile checksums,
       StaleChecksumMap marks,
-      ChecksummedFileOpener disk) {
+      ChecksummedFileOpener disk,
+      FailedRanges failedRanges) {
     this.path = path;
     this.data = data;
-    this.dataFile = new DataFile(path, data, disk);
+    this.dataFile = new DataFile(path, data, disk, failedRanges);
     this.checksums = checksums;
     this.marks = marks;
     this.disk = disk;
@@ -85,11 +86,6 @@ public final class ChecksummedFile implements ExtentFile {
 
   public ChecksumRecovery upkeep() {
     return upkeep;
-  }
-
-  /** Names the one listener that learns which ranges a failed sync may have failed to write. */
-  public void watchFailedSyncs(FailedRanges listener) {
-    dataFile.watchFailedSyncs(listener);
   }
 
   public DamagedBlocks damage() {

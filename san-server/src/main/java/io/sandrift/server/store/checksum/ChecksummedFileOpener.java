@@ -130,8 +130,13 @@ public final class ChecksummedFileOpener {
     }
   }
 
-  /** Opens a file, once in a run. Blocks that it marks as unverified are marked durably. */
-  public ChecksummedFile open(Path path) throws IOException {
+  /**
+   * Opens a file, once in a run. Blocks that it marks as unverified are marked durably.
+   *
+   * @param failedRanges learns which ranges a failed sync may have failed to write
+   */
+  public ChecksummedFile open(Path path, ChecksummedFile.FailedRanges failedRanges)
+      throws IOException {
     boolean isEmpty = layer.length(path) <= 0;
     if (isEmpty || !areChecksumsValid.getAsBoolean()) {
       dropChecksums(layer, path);
@@ -148,7 +153,8 @@ public final class ChecksummedFileOpener {
               parts.get(0),
               new ChecksumFile(beside(path, "sums"), parts.get(1), ChecksumCache.SHARED, unstored),
               new StaleChecksumMap(parts.get(2), BadSectors.beside(layer, path), onUpkeep),
-              this);
+              this,
+              failedRanges);
       if (!isEmpty) {
         file.upkeep().recover(hasLostPower, hasChecksums, file.size());
       }

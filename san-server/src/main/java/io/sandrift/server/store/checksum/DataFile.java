@@ -22,9 +22,14 @@ final class DataFile {
   /** Held during a sync, and until the store knows of its failure: Linux reports that only once. */
   private final Object syncing = new Object();
 
-  private volatile ChecksummedFile.FailedRanges failedRanges = spans -> {};
+  private final ChecksummedFile.FailedRanges failedRanges;
 
-  DataFile(Path path, ExtentFile file, ChecksummedFileOpener disk) {
+  DataFile(
+      Path path,
+      ExtentFile file,
+      ChecksummedFileOpener disk,
+      ChecksummedFile.FailedRanges failedRanges) {
+    this.failedRanges = failedRanges;
     this.path = path;
     this.file = file;
     this.disk = disk;
@@ -138,10 +143,6 @@ final class DataFile {
       failedRanges.failed(unsynced.all());
       throw e;
     }
-  }
-
-  void watchFailedSyncs(ChecksummedFile.FailedRanges listener) {
-    failedRanges = listener;
   }
 
   private IOException failed(IOException failure) {

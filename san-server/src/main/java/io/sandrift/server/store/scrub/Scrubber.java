@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -73,7 +74,7 @@ public final class Scrubber {
    */
   private volatile boolean hasUncheckedRegions;
 
-  private volatile Runnable onBegin = () -> {};
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile long savedNanos = System.nanoTime();
 
   public Scrubber(
@@ -115,14 +116,14 @@ public final class Scrubber {
   public void begin(long bytesPerSecond) {
     pass.updateAndGet(last -> last.begun(bytesPerSecond, clock.millis()));
     LOG.info("A scrub of the store begins");
-    onBegin.run();
+    listeners.forEach(Runnable::run);
     save();
     LockSupport.unpark(thread);
   }
 
-  /** Tells one listener of the pass in progress, and of each that begins; it must not block. */
+  /** Tells a listener of the pass in progress, and of each that begins; it must not block. */
   public void watch(Runnable listener) {
-    onBegin = listener;
+    listeners.add(listener);
     if (pass().isRunning()) {
       listener.run();
     }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
@@ -34,7 +35,7 @@ public final class StoreDamage {
   private final SlotPools pools;
   private final ChecksummedFileOpener fileOpener;
   private final Lineages<UnitIo> lineages;
-  private volatile Runnable listener = () -> {};
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   public StoreDamage(SlotPools pools, ChecksummedFileOpener fileOpener, Lineages<UnitIo> lineages) {
     this.pools = pools;
@@ -42,13 +43,13 @@ public final class StoreDamage {
     this.lineages = lineages;
   }
 
-  /** Tells one listener whenever there may be new damage; it must not block. */
+  /** Tells a listener whenever there may be new damage; it must not block. */
   public void watch(Runnable onDamage) {
-    listener = onDamage;
+    listeners.add(onDamage);
   }
 
   public void mayHaveGrown() {
-    listener.run();
+    listeners.forEach(Runnable::run);
   }
 
   /** How many blocks were found damaged since the start. */

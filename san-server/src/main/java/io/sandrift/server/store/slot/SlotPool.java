@@ -803,10 +803,9 @@ public final class SlotPool implements Closeable {
         throw new IOException(
             path(index) + " was removed or emptied while the server ran; put it back");
       }
-      file = opener.open(path(index));
+      file = opener.open(path(index), spans -> noteFailedSync(index, spans));
       // On a full disk it is too late to ask.
       hasHoles = hasHoles && file.canPunch();
-      file.watchFailedSyncs(spans -> noteFailedSync(index, spans));
       openLimit = Math.max(openLimit, index + 1);
       dirtyRegions.put(index, writeback.add(file));
       files.put(index, file);

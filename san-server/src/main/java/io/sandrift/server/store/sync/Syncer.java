@@ -108,22 +108,22 @@ public final class Syncer implements AutoCloseable {
   private final Map<SlotPool, Set<Integer>> inherited = new ConcurrentHashMap<>();
 
   private volatile @Nullable Long syncingSince;
-  private volatile Runnable onFailure = () -> {};
+  private final Runnable onFailure;
   private volatile @Nullable Throwable firstFailure;
   private volatile boolean isFailed;
   private volatile boolean isClosed;
 
-  public Syncer(ExtentIndex index, DiskWaits.Wait waits) {
+  /**
+   * @param onFailure run by the thread whose sync has failed, once the syncer has started
+   */
+  public Syncer(ExtentIndex index, DiskWaits.Wait waits, Runnable onFailure) {
+    this.onFailure = onFailure;
     this.waits = waits;
     this.index = index;
     thread.setDaemon(true);
   }
 
-  /**
-   * @param onFailure run by the thread whose sync has failed
-   */
-  public void start(Runnable onFailure) {
-    this.onFailure = onFailure;
+  public void start() {
     thread.start();
   }
 
@@ -484,7 +484,9 @@ public final class Syncer implements AutoCloseable {
         "a sync failed: what was written since the last one may be lost. Every flush fails from"
             + " now on; check the disk, then restart the server",
         failure);
-    onFailure.run();
+    if (thread.getState() != Thread.State.NEW) {
+      onFailure.run();
+    }
   }
 
   /** Serves what is waiting, and ends. */

@@ -526,7 +526,7 @@ class ChecksummedFileTest {
     }
     file =
         new ChecksummedFileOpener(layer, hasLostPower, () -> true, () -> hasRoom)
-            .open(path("extents"));
+            .open(path("extents"), spans -> {});
   }
 
   private Path path(String kind) {

@@ -53,7 +53,7 @@ class SlotReclaimerTest {
             new IndexDatabase(
                 directory.resolve("index"), directory.resolve("synced"), files, List.of()));
     index.begin();
-    syncer = new Syncer(index, DiskWaits.Wait.UNCOUNTED);
+    syncer = new Syncer(index, DiskWaits.Wait.UNCOUNTED, () -> {});
     reclaimer =
         new SlotReclaimer(
             syncer,
