@@ -1,6 +1,7 @@
 package io.sandrift.deploy;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonPointer;
@@ -17,13 +18,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Finds the commands that read a JSON field by its name. A misspelt name silently reads as 0 or as
- * empty, so commands read the admin API's answers as the records of {@code io.sandrift.volume.api}.
- * {@link ArchitectureTest} runs this, since importing all classes is slow.
+ * Finds the classes of the server and the commands that read a JSON field by its name. A misspelt
+ * name silently reads as 0 or as empty, so the admin API's requests and answers are read as the
+ * records of {@code io.sandrift.volume.api}. {@link ArchitectureTest} runs this, since importing
+ * all classes is slow.
  */
 final class ReadsByName {
 
-  /** These parse files or the output of other programs. Names begin below {@code io.sandrift}. */
+  /**
+   * These parse stored data, audit entries, other protocols or the output of other programs. Names
+   * begin below {@code io.sandrift}.
+   */
   private static final List<String> OTHER_JSON =
       List.of(
           "deploy.csi.failover.KubernetesClient",
@@ -36,17 +41,37 @@ final class ReadsByName {
           "deploy.images.Checkpoint",
           "deploy.images.export.ExportHeader",
           "deploy.images.format.QemuImg",
-          "deploy.local.ServerData");
+          "deploy.local.ServerData",
+          "server.disks.drive.Drives",
+          "server.disks.drive.SmartReport",
+          "server.iscsi.access.ImportMarks",
+          "server.mirroring.link.LinkClient",
+          "server.mirroring.link.Offer",
+          "server.monitoring.alert.AlertState",
+          "server.monitoring.alert.Alerts",
+          "server.monitoring.audit.AuditFiles",
+          "server.monitoring.audit.AuditJson",
+          "server.monitoring.audit.AuditKind",
+          "server.monitoring.audit.AuditQuery",
+          "server.monitoring.audit.JsonDiff",
+          "server.monitoring.notify.transport.AuditMessages",
+          "server.net.peer.GreetingJson",
+          "server.net.peer.HelloFrame",
+          "server.net.peer.WelcomeFrame",
+          "server.node.member.JoinRequestHandler",
+          "server.node.setup.DataDirectory",
+          "server.recovery.rebuild.CatalogDraft",
+          "server.replication.repartition.PlanInputs");
 
-  /** It refuses a name that its record doesn't have. */
-  private static final String CHECKS_NAMES = "volume.cli.Answer";
-
-  /** These still read answers by name. Don't add to them. */
-  private static final List<String> UNTYPED_ANSWERS =
+  /** These work on any request or answer, or on the OpenAPI document. */
+  private static final List<String> GENERIC =
       List.of(
-          "deploy.csi.controller.VolumeCalls",
-          "volume.cli.volume.PropertyOptions",
-          "volume.cli.volume.VolumeCreateCommand");
+          "server.admin.http.OpenApi",
+          "server.admin.http.PlanBody",
+          "server.admin.http.RequestReader",
+          "server.admin.http.RouteTitles",
+          "server.admin.http.ScopeCheck",
+          "volume.cli.Answer");
 
   private static final Set<String> LOOKUPS =
       Set.of("get", "path", "at", "has", "hasNonNull", "optional", "required", "requiredAt");
@@ -55,15 +80,20 @@ final class ReadsByName {
 
   static void assertOnlyListedClassesDo(JavaClasses classes) {
     Map<String, String> firstReads = new TreeMap<>();
-    classes.that(resideInAnyPackage("io.sandrift.volume.cli..", "io.sandrift.deploy..")).stream()
+    classes
+        .that(
+            resideInAnyPackage(
+                    "io.sandrift.volume.cli..", "io.sandrift.deploy..", "io.sandrift.server..")
+                .and(resideOutsideOfPackage("io.sandrift.server.admin.openapi")))
+        .stream()
         .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
         .filter(access -> isLookup(access.getTarget()) || passesAName(access))
         .forEach(
             access ->
                 firstReads.putIfAbsent(
                     outermost(access.getOriginOwner()), access.getSourceCodeLocation().toString()));
-    firstReads.remove(CHECKS_NAMES);
-    List<String> listed = Stream.concat(OTHER_JSON.stream(), UNTYPED_ANSWERS.stream()).toList();
+
+    List<String> listed = Stream.concat(OTHER_JSON.stream(), GENERIC.stream()).toList();
 
     assertThat(firstReads.entrySet())
         .filteredOn(read -> !listed.contains(read.getKey()))

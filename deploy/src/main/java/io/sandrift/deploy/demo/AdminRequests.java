@@ -1,21 +1,23 @@
 package io.sandrift.deploy.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.PropertyValues;
 import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.api.balance.PlannerView;
 import io.sandrift.volume.api.cluster.ClusterStatusView;
+import io.sandrift.volume.api.disks.DiskAdditionRequest;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.api.monitoring.LoadView;
 import io.sandrift.volume.api.monitoring.ServerLoadView;
 import io.sandrift.volume.api.sessions.PolicyView;
+import io.sandrift.volume.api.volumes.VolumeRequest;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -56,27 +58,25 @@ record AdminRequests(HostPort admin) {
    * Creates the volume unless another server has done so, and waits until this server presents it.
    */
   void create(VolumeName name, long sizeBytes, Map<String, Object> properties) throws IOException {
-    ObjectNode request =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", name.value())
-            .put("sizeBytes", sizeBytes)
-            .put("replicas", DemoCluster.REPLICAS);
-    properties.forEach((field, value) -> request.set(field, Json.MAPPER.valueToTree(value)));
-    call(client -> client.post("/v1/volumes", request));
+    PropertyValues values =
+        PropertyValues.NONE
+            .with(VolumeProperties.SIZE, sizeBytes)
+            .with(VolumeProperties.REPLICAS, DemoCluster.REPLICAS)
+            .with(PropertyValues.of(VolumeProperties.ALL, Json.MAPPER.valueToTree(properties)));
+    call(client -> client.post("/v1/volumes", VolumeRequest.of(name.value(), values)));
   }
 
   /** Gives a server these directories as disks, in place of its data directory. */
   void useDisks(String server, List<Path> directories) throws IOException {
-    ObjectNode request =
-        JsonNodeFactory.instance.objectNode().put("server", server).put("directory", true);
-    ArrayNode paths = request.putArray("paths");
-    directories.forEach(directory -> paths.add(directory.toString()));
+    DiskAdditionRequest request =
+        new DiskAdditionRequest(
+            Optional.of(server),
+            directories.stream().map(Path::toString).toList(),
+            /* directory= */ true,
+            /* diskClass= */ null,
+            /* allowPlain= */ false);
     call(client -> client.post("/v1/disks", request));
-    call(
-        client ->
-            client.post(
-                "/v1/disks/" + server + "/data-dir/drain", JsonNodeFactory.instance.objectNode()));
+    call(client -> client.post("/v1/disks/" + server + "/data-dir/drain", ApiRequest.EMPTY));
   }
 
   /**
@@ -170,7 +170,7 @@ record AdminRequests(HostPort admin) {
   }
 
   void setPolicy(String serviceClass, String json) throws IOException {
-    JsonNode policy = Json.MAPPER.readTree(json);
+    ApiRequest policy = new ApiRequest.Verbatim((ObjectNode) Json.MAPPER.readTree(json));
     call(client -> client.put("/v1/policies/" + serviceClass, policy));
   }
 

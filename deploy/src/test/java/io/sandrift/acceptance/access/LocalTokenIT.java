@@ -2,11 +2,12 @@ package io.sandrift.acceptance.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.OpenRequest;
+import io.sandrift.volume.api.access.Revocation;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.files.LocalToken;
@@ -76,7 +77,7 @@ class LocalTokenIT {
     client()
         .putOnce(
             "/v1/volumes/once/access/open",
-            JsonNodeFactory.instance.objectNode().put("open", true),
+            new OpenRequest(true, Revocation.NONE),
             AccessView.class);
   }
 

@@ -16,6 +16,7 @@ import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.recovery.CatalogCheck.Result;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import java.io.ByteArrayInputStream;
@@ -348,10 +349,7 @@ class HostAttachIT {
     // While the token lasts, this request is refused for its lack of a secret.
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(
-            () ->
-                status(() -> host.put(attachments() + "/h", Json.MAPPER.createObjectNode()))
-                    == 401);
+        .until(() -> status(() -> host.put(attachments() + "/h", ApiRequest.EMPTY)) == 401);
   }
 
   @Test
@@ -367,10 +365,21 @@ class HostAttachIT {
             .put("readOnly", true)
             .put("secret", "x".repeat(16));
 
-    assertThat(status(() -> host.put(attachments() + "/h", body.deepCopy().put("readOnly", false))))
+    assertThat(
+            status(
+                () ->
+                    host.put(
+                        attachments() + "/h",
+                        new ApiRequest.Verbatim(body.deepCopy().put("readOnly", false)))))
         .isEqualTo(403);
-    assertThat(status(() -> host.put(attachments() + "/other", body))).isEqualTo(409);
-    assertThat(status(() -> host.put("/v1/volumes/" + volume + "-next/attachments/h", body)))
+    assertThat(status(() -> host.put(attachments() + "/other", new ApiRequest.Verbatim(body))))
+        .isEqualTo(409);
+    assertThat(
+            status(
+                () ->
+                    host.put(
+                        "/v1/volumes/" + volume + "-next/attachments/h",
+                        new ApiRequest.Verbatim(body))))
         .isEqualTo(401);
     assertThat(status(() -> host.delete(attachments() + "/other"))).isEqualTo(401);
   }
@@ -388,8 +397,7 @@ class HostAttachIT {
     assertThat(host.get(attachments()).findValuesAsText("host"))
         .containsExactly(attachedHosts().get(0));
     assertThat(status(() -> host.delete(attachments() + "/other"))).isEqualTo(401);
-    assertThat(status(() -> host.put(attachments() + "/more", Json.MAPPER.createObjectNode())))
-        .isEqualTo(401);
+    assertThat(status(() -> host.put(attachments() + "/more", ApiRequest.EMPTY))).isEqualTo(401);
     assertThat(status(() -> host.delete("/v1/volumes/" + volume))).isEqualTo(401);
     assertThat(status(() -> host.put(own, same.deepCopy().put("exclusive", true)))).isEqualTo(403);
     assertThat(status(() -> host.put(own, same.deepCopy().put("secret", "x".repeat(16)))))

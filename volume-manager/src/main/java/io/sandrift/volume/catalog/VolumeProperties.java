@@ -39,6 +39,16 @@ public final class VolumeProperties {
           .filter(each -> LIVE.contains(each) || each.field().equals("serviceClass"))
           .toList();
 
+  public static final VolumeProperty SIZE = named("sizeBytes");
+  public static final VolumeProperty REPLICAS = named("replicas");
+  public static final VolumeProperty MIN_IN_SYNC = named("minInSync");
+  public static final VolumeProperty CACHE_MODE = named("cacheMode");
+  public static final VolumeProperty DISK_CLASS = named("diskClass");
+  public static final VolumeProperty COMPRESSION = named("compression");
+  public static final VolumeProperty BLOCK_SIZE = named("blockBytes");
+  public static final VolumeProperty PARTITIONS = named("partitions");
+  public static final VolumeProperty SERVICE_CLASS = named("serviceClass");
+
   /** The fields that a clone can't choose: it is stored in its parent's partitions. */
   public static final List<String> OF_LINEAGE =
       List.of(
@@ -124,6 +134,10 @@ public final class VolumeProperties {
             .filter(its -> !its.with(asked.path(Labels.FIELD)).equals(its))
             .map(its -> its.isEmpty() ? "it has no labels" : "its labels are " + its);
     return Stream.concat(properties, labels).collect(Collectors.joining(", "));
+  }
+
+  private static VolumeProperty named(String field) {
+    return ALL.stream().filter(each -> each.field().equals(field)).findAny().orElseThrow();
   }
 
   private static List<VolumeProperty> of(Class<? extends Record> type) {

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.sandrift.volume.text.Counts;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -146,6 +147,13 @@ public final class VolumeProperty {
       return LongNode.valueOf(Counts.parse(text));
     }
     return TextNode.valueOf(text);
+  }
+
+  /** The words that its value may be; empty unless there are only a few. */
+  public List<String> choices() {
+    return described.form().matches("[a-z|-]+")
+        ? List.of(described.form().split("\\|"))
+        : List.of();
   }
 
   /**

@@ -85,8 +85,8 @@ final class DiskAddCommand implements Runnable {
               .connect()
               .post(
                   DiskCalls.DISKS,
-                  DiskCalls.addition(paths, server, diskClass, format.refusesEncryption())
-                      .put("directory", isDirectory),
+                  DiskCalls.addition(
+                      paths, server, diskClass, format.refusesEncryption(), isDirectory),
                   DisksView.class));
       return;
     }

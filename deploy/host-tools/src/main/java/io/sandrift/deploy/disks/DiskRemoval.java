@@ -1,9 +1,9 @@
 package io.sandrift.deploy.disks;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.disks.DiskRemovalRequest;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.api.disks.Drive;
@@ -31,11 +31,7 @@ record DiskRemoval(
 
   Answer<DisksView> begin(boolean acceptsLoss) {
     Answer<DisksView> answer =
-        new DiskCalls(admin, client)
-            .change(
-                disk,
-                "remove",
-                JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss));
+        new DiskCalls(admin, client).change(disk, "remove", new DiskRemovalRequest(acceptsLoss));
     Objects.requireNonNullElse(answer.value().lostVolumes(), List.<String>of())
         .forEach(
             volume ->

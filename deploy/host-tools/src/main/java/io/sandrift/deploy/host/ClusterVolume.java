@@ -1,9 +1,9 @@
 package io.sandrift.deploy.host;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentRequest;
 import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminClient;
@@ -80,7 +80,7 @@ final class ClusterVolume {
   }
 
   AttachmentView attach(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
-    JsonNode request = request(attachment, isExclusive, isReadOnly);
+    AttachmentRequest request = new AttachmentRequest(isExclusive, isReadOnly, attachment.secret());
     return ask(server ->
             server.put(path + "/attachments/" + attachment.host(), request, AttachmentView.class))
         .value();
@@ -91,7 +91,7 @@ final class ClusterVolume {
    * would be refused.
    */
   AttachmentView redeemToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
-    JsonNode request = request(attachment, isExclusive, isReadOnly);
+    AttachmentRequest request = new AttachmentRequest(isExclusive, isReadOnly, attachment.secret());
     try {
       return ask(server ->
               server.putOnce(
@@ -108,25 +108,13 @@ final class ClusterVolume {
     }
   }
 
-  private static JsonNode request(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
-    return Json.MAPPER
-        .createObjectNode()
-        .put("exclusive", isExclusive)
-        .put("readOnly", isReadOnly)
-        .put("secret", attachment.secret());
-  }
-
   void detach(String host) {
     ask(server -> server.delete(path + "/attachments/" + host));
   }
 
   void setPublished(String snapshot, boolean isPublished) {
     String target = "/v1/snapshots/" + snapshot + "/target";
-    ask(
-        server ->
-            isPublished
-                ? server.put(target, Json.MAPPER.createObjectNode())
-                : server.delete(target));
+    ask(server -> isPublished ? server.put(target, ApiRequest.EMPTY) : server.delete(target));
   }
 
   /** A server whose answer was lost may have done what the next one refuses. */

@@ -3,10 +3,11 @@ package io.sandrift.deploy.machine;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.Services.Service;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.cluster.ClusterStatusView;
 import io.sandrift.volume.api.cluster.LocalServerView;
+import io.sandrift.volume.api.cluster.MaintenanceRequest;
 import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
@@ -146,7 +147,7 @@ final class SafeRestart {
     if (timeUntil(server.maintenanceUntil()).compareTo(RENEWED_BELOW) < 0) {
       client.put(
           path + "/maintenance",
-          Json.MAPPER.createObjectNode().put("seconds", MAINTENANCE.toSeconds()));
+          new MaintenanceRequest(MAINTENANCE.toSeconds(), /* force= */ false));
     }
     StopCheck check = StopCheck.ask(client, id);
     requireMovableSessions(check.server());
@@ -174,7 +175,7 @@ final class SafeRestart {
       client.delete(path + "/maintenance");
     }
     if (wasOnlyDrained()) {
-      client.post(path + "/drain", Json.MAPPER.createObjectNode());
+      client.post(path + "/drain", ApiRequest.EMPTY);
     }
   }
 

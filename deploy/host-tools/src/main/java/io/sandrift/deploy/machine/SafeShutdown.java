@@ -1,8 +1,8 @@
 package io.sandrift.deploy.machine;
 
-import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.LocalServerView;
+import io.sandrift.volume.api.cluster.MaintenanceRequest;
 import io.sandrift.volume.api.cluster.ServerList;
 import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.api.sessions.SessionList;
@@ -75,7 +75,7 @@ final class SafeShutdown {
     if (check.reasons().isEmpty() && !check.server().draining()) {
       client.put(
           "/v1/servers/" + id + "/maintenance",
-          Json.MAPPER.createObjectNode().put("seconds", MAINTENANCE.toSeconds()));
+          new MaintenanceRequest(MAINTENANCE.toSeconds(), /* force= */ false));
     }
     return check.reasons();
   }

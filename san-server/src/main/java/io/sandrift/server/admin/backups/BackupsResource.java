@@ -1,7 +1,5 @@
 package io.sandrift.server.admin.backups;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -9,7 +7,6 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.admin.snapshots.SchedulesResource;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.backup.BackupException;
@@ -25,7 +22,13 @@ import io.sandrift.server.backup.Restores;
 import io.sandrift.volume.api.backups.BackupJobList;
 import io.sandrift.volume.api.backups.BackupJobView;
 import io.sandrift.volume.api.backups.BackupList;
+import io.sandrift.volume.api.backups.BackupRequest;
+import io.sandrift.volume.api.backups.BackupRestoreRequest;
+import io.sandrift.volume.api.backups.BackupScheduleRequest;
+import io.sandrift.volume.api.backups.BackupTargetRequest;
+import io.sandrift.volume.api.backups.BackupVerifyRequest;
 import io.sandrift.volume.api.backups.BackupView;
+import io.sandrift.volume.api.backups.ExpirationRequest;
 import io.sandrift.volume.api.backups.RestorePlanView;
 import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.BackupRoot;
@@ -51,7 +54,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,7 +66,7 @@ import java.util.stream.Stream;
 public final class BackupsResource implements AdminResource {
 
   private static final String TARGET = "/v1/backup-targets/{target}";
-  private static final String RATE = "bytesPerSecond";
+
   private static final long MIN_RATE = 64 << 10;
 
   private final Backups backups;
@@ -135,28 +137,14 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void addTarget(Exchange exchange) {
-    RequestBody body =
-        exchange.body(
-            "url",
-            "endpoint",
-            "region",
-            "authority",
-            "accessKeyId",
-            "secretAccessKey",
-            "encryptionSecret",
-            "encrypted",
-            "readOnly",
-            "takeOver",
-            "immutableFor",
-            "asOf");
-    String key = body.text("encryptionSecret", "");
-    if (key.isEmpty() == body.bool("encrypted", true)) {
+    BackupTargetRequest body = exchange.body(BackupTargetRequest.class);
+    String key = body.encryptionSecret();
+    if (key.isEmpty() == body.encrypted()) {
       throw new Problem(422, "give either a key in 'encryptionSecret', or 'encrypted': false");
     }
-    ImmutabilityOptions locks =
-        ImmutabilityOptions.parse(body.text("immutableFor", ""), body.text("asOf", ""));
-    boolean isReadOnly = body.bool("readOnly", false) || locks.asOf() != null;
-    boolean takesOver = body.bool("takeOver", false);
+    ImmutabilityOptions locks = ImmutabilityOptions.parse(body.immutableFor(), body.asOf());
+    boolean isReadOnly = body.readOnly() || locks.asOf() != null;
+    boolean takesOver = body.takeOver();
     if (isReadOnly && takesOver) {
       throw new Problem(422, "a target that is taken over isn't read-only; choose one");
     }
@@ -167,14 +155,10 @@ public final class BackupsResource implements AdminResource {
             .targets()
             .add(
                 exchange.path("target"),
-                new TargetLocation(
-                    body.text("url"),
-                    body.text("endpoint", ""),
-                    body.text("region", ""),
-                    body.text("authority", "")),
+                new TargetLocation(body.url(), body.endpoint(), body.region(), body.authority()),
                 new BackupTargets.Secrets(
-                    Words.stripped(body.text("accessKeyId", "")),
-                    Words.stripped(body.text("secretAccessKey", "")),
+                    Words.stripped(body.accessKeyId()),
+                    Words.stripped(body.secretAccessKey()),
                     key),
                 isReadOnly ? BackupTargets.Use.READ_ONLY : writing,
                 locks);
@@ -221,14 +205,15 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void create(Exchange exchange) {
-    RequestBody body = exchange.body("volumes", "acceptLoss", RATE);
-    List<Volume> volumes = body.texts("volumes").stream().map(this::volume).toList();
-    if (!body.bool("acceptLoss", false)) {
+    BackupRequest body = exchange.body(BackupRequest.class);
+    List<Volume> volumes = body.volumes().stream().map(this::volume).toList();
+    if (!body.acceptLoss()) {
       volumes.forEach(backups::requireUndamaged);
     }
     accepted(
         exchange,
-        backups.create(order(BackupJob.Kind.CREATE, exchange, rate(body), false), volumes));
+        backups.create(
+            order(BackupJob.Kind.CREATE, exchange, rate(body.bytesPerSecond()), false), volumes));
   }
 
   private void delete(Exchange exchange) {
@@ -240,41 +225,31 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void restore(Exchange exchange) {
-    RequestBody body =
-        exchange.body(
-            "volume",
-            "backup",
-            "as",
-            "into",
-            "force",
-            "standby",
-            "skipDamaged",
-            "acceptLoss",
-            RATE);
-    boolean isStandby = body.bool("standby", false);
-    boolean skipsDamage = body.bool("skipDamaged", false);
-    if (isStandby && (skipsDamage || body.has("backup"))) {
+    BackupRestoreRequest body = exchange.body(BackupRestoreRequest.class);
+    boolean isStandby = body.standby();
+    boolean skipsDamage = body.skipDamaged();
+    if (isStandby && (skipsDamage || body.backup() != null)) {
       throw new Problem(422, "a standby volume takes the newest backup, and skips no damage");
     }
-    boolean isForced = body.bool("force", false);
-    if (body.has("into") ? isStandby || body.has("as") : isForced) {
+    boolean isForced = body.force();
+    if (body.into() != null ? isStandby || body.as() != null : isForced) {
       throw new Problem(422, "'into' goes with neither 'as' nor 'standby', and 'force' needs it");
     }
     BackupJob.Order order =
         order(
             isStandby ? BackupJob.Kind.FOLLOW : BackupJob.Kind.RESTORE,
             exchange,
-            rate(body),
+            rate(body.bytesPerSecond()),
             skipsDamage);
     Restores.Source source =
         new Restores.Source(
-            body.text("volume"), body.text("backup", ""), body.bool("acceptLoss", false));
-    Volume into = body.has("into") ? volume(body.text("into")) : null;
+            body.volume(), Objects.requireNonNullElse(body.backup(), ""), body.acceptLoss());
+    Volume into = body.into() != null ? volume(body.into()) : null;
     Restores.Begun begun =
         into == null
             ? backups
                 .restores()
-                .begin(order, source, body.has("as") ? new VolumeName(body.text("as")) : null)
+                .begin(order, source, body.as() != null ? new VolumeName(body.as()) : null)
             : backups
                 .restores()
                 .beginInto(order, source, into, () -> consumers.vacate(into, isForced));
@@ -300,14 +275,17 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void verify(Exchange exchange) {
-    RequestBody body = exchange.body("volume", "backup", RATE);
-    String volume = body.has("backup") ? body.text("volume") : body.text("volume", "");
+    BackupVerifyRequest body = exchange.body(BackupVerifyRequest.class);
+    String volume =
+        body.backup().isPresent()
+            ? RequestBody.required(body.volume().orElse(null), "volume")
+            : body.volume().orElse("");
     accepted(
         exchange,
         backups.verify(
-            order(BackupJob.Kind.VERIFY, exchange, rate(body), false),
+            order(BackupJob.Kind.VERIFY, exchange, rate(body.bytesPerSecond()), false),
             volume,
-            body.text("backup", "")));
+            body.backup().orElse("")));
   }
 
   private void collect(Exchange exchange) {
@@ -316,10 +294,10 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void expire(Exchange exchange) {
-    RequestBody body = exchange.body("olderThan", "includeManual", "dryRun");
-    Duration olderThan = Durations.parse(body.text("olderThan"));
-    boolean includesManual = body.bool("includeManual", false);
-    boolean isDryRun = body.bool("dryRun", false);
+    ExpirationRequest body = exchange.body(ExpirationRequest.class);
+    Duration olderThan = Durations.parse(body.olderThan());
+    boolean includesManual = body.includeManual();
+    boolean isDryRun = body.dryRun();
     DeletedVolumeBackups deleted = backups.ofDeletedVolumes();
     DeletedVolumeBackups.Expired expired =
         isDryRun
@@ -330,29 +308,32 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void schedule(Exchange exchange) {
-    RequestBody body =
-        exchange.body("volume", "serviceClass", "label", "rules", "verifyEvery", "prune", RATE);
-    if (Stream.of("volume", "serviceClass", "label").filter(body::has).count() != 1) {
+    BackupScheduleRequest body = exchange.body(BackupScheduleRequest.class);
+    if (Stream.of(body.volume(), body.serviceClass(), body.label()).filter(Objects::nonNull).count()
+        != 1) {
       throw new Problem(422, "name one of a volume, a service class or a label");
     }
     BackupSchedule.Scope scope = BackupSchedule.Scope.LABEL;
     String selector;
-    if (body.has("volume")) {
+    if (body.volume() != null) {
       scope = BackupSchedule.Scope.VOLUME;
-      selector = volume(body.text("volume")).id().toString();
-    } else if (body.has("serviceClass")) {
+      selector = volume(body.volume()).id().toString();
+    } else if (body.serviceClass() != null) {
       scope = BackupSchedule.Scope.CLASS;
-      selector = VolumeProperties.serviceClass(body.text("serviceClass"));
+      selector = VolumeProperties.serviceClass(body.serviceClass());
     } else {
-      selector = LabelSelector.parse(body.text("label")).toString();
+      selector = LabelSelector.parse(Objects.requireNonNull(body.label())).toString();
     }
-    List<RetentionRule> rules = new ArrayList<>();
-    body.raw("rules").forEach(rule -> rules.add(rule(rule)));
-    boolean skipsVerification = body.text("verifyEvery", "").equalsIgnoreCase("never");
+    List<RetentionRule> rules =
+        body.rules().stream()
+            .map(
+                rule ->
+                    new RetentionRule(
+                        Interval.parse(rule.every()), rule.keep(), rule.start().parsed()))
+            .toList();
+    boolean skipsVerification = body.verifyEvery().orElse("").equalsIgnoreCase("never");
     Interval verifyEvery =
-        body.has("verifyEvery") && !skipsVerification
-            ? Interval.parse(body.text("verifyEvery"))
-            : null;
+        skipsVerification ? null : body.verifyEvery().map(Interval::parse).orElse(null);
     BackupSchedule schedule =
         new BackupSchedule(
             exchange.path("target"),
@@ -360,9 +341,9 @@ public final class BackupsResource implements AdminResource {
             selector,
             rules,
             verifyEvery,
-            rate(body),
+            rate(body.bytesPerSecond()),
             clock.instant(),
-            body.bool("prune", false),
+            body.prune(),
             skipsVerification);
     exchange.answer(
         backups
@@ -379,21 +360,6 @@ public final class BackupsResource implements AdminResource {
   private static String user(Exchange exchange) {
     String user = exchange.caller().name();
     return user.isEmpty() ? "anonymous" : user;
-  }
-
-  private RetentionRule rule(JsonNode element) {
-    if (!(element instanceof ObjectNode object) || !object.has("keep")) {
-      throw new Problem(422, "a rule is an object such as {\"every\":\"1h\",\"keep\":24}");
-    }
-    object
-        .fieldNames()
-        .forEachRemaining(
-            field -> RequestBody.requireKnown(field, Set.of("every", "keep", "at", "zone")));
-    RequestBody fields = RequestBody.of(object);
-    return new RetentionRule(
-        Interval.parse(fields.text("every")),
-        fields.int32("keep", 0),
-        SchedulesResource.timeOfDay(fields));
   }
 
   private void removeSchedule(Exchange exchange) {
@@ -431,8 +397,7 @@ public final class BackupsResource implements AdminResource {
         kind, exchange.path("target"), user(exchange), clock.instant(), rate, skipsDamage);
   }
 
-  private static long rate(RequestBody body) {
-    long rate = body.amount(RATE, 0);
+  private static long rate(long rate) {
     if (rate > 0 && rate < MIN_RATE) {
       throw new Problem(422, "a rate is at least " + new ByteSize(MIN_RATE) + "/s");
     }

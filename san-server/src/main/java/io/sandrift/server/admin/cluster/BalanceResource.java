@@ -6,10 +6,10 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
+import io.sandrift.volume.api.balance.BalanceRequest;
 import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.balance.BalanceMode;
 import java.util.Map;
@@ -20,7 +20,6 @@ import java.util.Map;
  */
 public final class BalanceResource implements AdminResource {
   private static final String PATH = "/v1/balance";
-  private static final String ALLOW_ASIDE = "allowAside";
 
   private final DataBalancer balancer;
   private final BalanceTable table;
@@ -44,9 +43,9 @@ public final class BalanceResource implements AdminResource {
 
   private void set(Exchange exchange) {
     JsonNode before = view(table.mode(), table.state().allowsAside());
-    RequestBody body = exchange.body("mode", ALLOW_ASIDE);
-    BalanceMode mode = Problem.checked(422, () -> BalanceMode.parse(body.text("mode")));
-    boolean allowsAside = body.bool(ALLOW_ASIDE, false);
+    BalanceRequest body = exchange.body(BalanceRequest.class);
+    BalanceMode mode = Problem.checked(422, () -> BalanceMode.parse(body.mode()));
+    boolean allowsAside = body.allowAside();
     if (allowsAside && mode != BalanceMode.FULL) {
       throw new Problem(
           422, "mode " + mode + " sets no copies aside; choose full, or leave out --allow-aside");
@@ -57,6 +56,6 @@ public final class BalanceResource implements AdminResource {
   }
 
   private static JsonNode view(BalanceMode mode, boolean allowsAside) {
-    return Json.MAPPER.valueToTree(Map.of("mode", mode, ALLOW_ASIDE, allowsAside));
+    return Json.MAPPER.valueToTree(Map.of("mode", mode, "allowAside", allowsAside));
   }
 }

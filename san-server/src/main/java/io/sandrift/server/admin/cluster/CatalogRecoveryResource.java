@@ -10,6 +10,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.recovery.rebuild.CatalogRecovery;
 import io.sandrift.server.recovery.rebuild.RecoveryPreview;
 import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.CatalogRecoveryRequest;
 import io.sandrift.volume.api.cluster.CatalogRecoveryView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
@@ -42,11 +43,11 @@ public final class CatalogRecoveryResource implements AdminResource {
   }
 
   private void recover(Exchange exchange) {
-    RequestBody body = exchange.body("isOff", "acceptLoss");
-    boolean acceptsLoss = body.bool("acceptLoss", false);
+    CatalogRecoveryRequest body = exchange.body(CatalogRecoveryRequest.class);
+    boolean acceptsLoss = body.acceptLoss();
     RecoveryPreview done =
         recovery.recover(
-            servers(body.texts("isOff")),
+            servers(body.isOff()),
             outlook -> {
               outlook.atRisk().forEach(volume -> exchange.concerns(volume.value()));
               if (!outlook.obstacle().isEmpty()) {

@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.cluster.DemoRequest;
 import io.sandrift.volume.api.cluster.DemoView;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public record DemoResource(Path state, Path wish) implements AdminResource {
   }
 
   private void play(Exchange exchange) throws IOException {
-    String scene = exchange.body("scene").text("scene");
+    String scene = exchange.body(DemoRequest.class).scene();
     List<String> offered = read().offers().stream().map(DemoView.Offer::scene).toList();
     if (offered.isEmpty()) {
       throw new Problem(409, "the demo is busy; wait for its scene to end, or start it anew");

@@ -5,7 +5,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
@@ -16,6 +15,10 @@ import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.api.disks.DiskAdditionRequest;
+import io.sandrift.volume.api.disks.DiskClassRequest;
+import io.sandrift.volume.api.disks.DiskRemovalRequest;
+import io.sandrift.volume.api.disks.DiskUndrainRequest;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.api.disks.DisksView.ClassSpace;
@@ -108,8 +111,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private void undrain(Exchange exchange) {
-    boolean allowsPlain =
-        exchange.hasBody() && exchange.body("allowPlain").bool("allowPlain", false);
+    boolean allowsPlain = exchange.optionalBody(DiskUndrainRequest.class).allowPlain();
     if (allowsPlain && !exchange.caller().role().covers(Role.ADMIN)) {
       throw new Problem(403, "only an admin may let a disk take copies without encryption");
     }
@@ -169,8 +171,8 @@ public final class DisksResource implements AdminResource {
   }
 
   private void add(Exchange exchange) {
-    RequestBody body = exchange.body("server", "paths", "directory", "diskClass", "allowPlain");
-    List<String> paths = body.texts("paths");
+    DiskAdditionRequest body = exchange.body(DiskAdditionRequest.class);
+    List<String> paths = body.paths();
     if (paths.isEmpty()
         || !paths.stream().allMatch(path -> path.startsWith("/") && path.indexOf(0) < 0)) {
       throw new Problem(422, "paths must name at least one mount point, and begin with '/'");
@@ -178,15 +180,15 @@ public final class DisksResource implements AdminResource {
     Order order =
         new Order(
             "add",
-            body.bool("directory", false),
-            body.bool("allowPlain", false),
+            body.directory(),
+            body.allowPlain(),
             paths,
-            body.has("diskClass") ? diskClass(body) : null,
+            body.diskClass() != null ? diskClass(body.diskClass()) : null,
             null,
             null);
     exchange.answer(
         peers.ask(
-            running(body.text("server", status.self().id().value())),
+            running(body.server().orElse(status.self().id().value())),
             TOPIC,
             order,
             CHANGE_TIMEOUT));
@@ -195,15 +197,22 @@ public final class DisksResource implements AdminResource {
   private void setClass(Exchange exchange) {
     change(
         exchange,
-        new Order("class", null, null, null, diskClass(exchange.body("diskClass")), null, null));
+        new Order(
+            "class",
+            null,
+            null,
+            null,
+            diskClass(exchange.body(DiskClassRequest.class).diskClass()),
+            null,
+            null));
   }
 
-  private String diskClass(RequestBody body) {
-    return Problem.checked(422, () -> DiskClass.parse(body.text("diskClass")));
+  private static String diskClass(String name) {
+    return Problem.checked(422, () -> DiskClass.parse(name));
   }
 
   private void remove(Exchange exchange) {
-    boolean acceptsLoss = exchange.body("acceptLoss").bool("acceptLoss", false);
+    boolean acceptsLoss = exchange.body(DiskRemovalRequest.class).acceptLoss();
     change(exchange, new Order("remove", null, null, null, null, acceptsLoss, null));
   }
 

@@ -8,7 +8,6 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.PlanBody;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.replication.repartition.PartitionRate;
 import io.sandrift.server.replication.repartition.Repartitioner;
@@ -16,9 +15,11 @@ import io.sandrift.server.replication.repartition.Repartitioner.Answer;
 import io.sandrift.server.replication.repartition.Repartitioner.Progress;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.repartition.PlanProgressView;
+import io.sandrift.volume.api.repartition.PlanRateRequest;
 import io.sandrift.volume.api.repartition.PlanRunList;
 import io.sandrift.volume.api.repartition.PlanRunView;
 import io.sandrift.volume.api.repartition.PlanView;
+import io.sandrift.volume.api.repartition.RepartitionRequest;
 import io.sandrift.volume.api.repartition.VolumeLoadView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -32,7 +33,6 @@ import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.PlanState;
 import io.sandrift.volume.repartition.Rebalance;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Serves {@code /v1/repartition}: computes plans that move partitions between servers, runs them,
@@ -79,7 +80,7 @@ public final class RepartitionResource implements AdminResource {
   }
 
   private void plan(Exchange exchange) {
-    PlanRequest request = request(exchange.body("add", "remove", "rebalance", "volumes"));
+    PlanRequest request = request(exchange.body(RepartitionRequest.class));
     exchange.answer(PlanView.estimated(computePlan(request), repartitioner.expectedRate()));
   }
 
@@ -91,29 +92,26 @@ public final class RepartitionResource implements AdminResource {
     return ((PlanResult.Planned) planning).plan();
   }
 
-  private static PlanRequest request(RequestBody body) {
+  private static PlanRequest request(RepartitionRequest body) {
     return Problem.checked(
         422,
         () ->
             new PlanRequest(
-                servers(body, "add"),
-                servers(body, "remove"),
-                Rebalance.valueOf(body.text("rebalance", "none").toUpperCase(Locale.ROOT)),
-                Set.copyOf(body.texts("volumes").stream().map(VolumeName::new).toList())));
+                servers(body.add()),
+                servers(body.remove()),
+                Rebalance.valueOf(body.rebalance().toUpperCase(Locale.ROOT)),
+                Set.copyOf(body.volumes().stream().map(VolumeName::new).toList())));
   }
 
-  private static Set<ServerId> servers(RequestBody body, String field) {
-    Set<ServerId> servers = new HashSet<>();
-    body.texts(field).forEach(server -> servers.add(new ServerId(server)));
-    return servers;
+  private static Set<ServerId> servers(List<String> names) {
+    return names.stream().map(ServerId::new).collect(Collectors.toSet());
   }
 
   private void run(Exchange exchange) {
-    PlanBody body =
-        exchange.planBody("plan", "bytesPerSecond", "add", "remove", "rebalance", "volumes");
-    body.rest().texts("volumes").forEach(exchange::concerns);
-    long rate = body.rest().amount("bytesPerSecond", 0);
-    Plan plan = body.plan() == null ? computePlan(request(body.rest())) : body.plan();
+    PlanBody body = exchange.planBody();
+    body.rest().goal().volumes().forEach(exchange::concerns);
+    long rate = body.rest().bytesPerSecond();
+    Plan plan = body.plan() == null ? computePlan(request(body.rest().goal())) : body.plan();
     PlanRecord begun = done(repartitioner.run(plan, rate, exchange.caller().name()));
     exchange.accepted(PlanOperations.id(begun), recordView(begun));
   }
@@ -158,7 +156,7 @@ public final class RepartitionResource implements AdminResource {
   }
 
   private void rate(Exchange exchange) {
-    long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond");
+    long rate = exchange.body(PlanRateRequest.class).bytesPerSecond();
     long plan = id(exchange);
     ObjectNode before = JsonNodeFactory.instance.objectNode();
     repartitioner.history().stream()

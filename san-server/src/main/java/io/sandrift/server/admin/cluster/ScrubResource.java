@@ -6,7 +6,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.admin.query.PeerQueries;
@@ -19,6 +18,7 @@ import io.sandrift.server.replication.repair.DamageReport;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.store.scrub.ScrubProgress;
 import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.scrub.ScrubRequest;
 import io.sandrift.volume.api.scrub.ScrubView;
 import io.sandrift.volume.api.scrub.ServerScrubView;
 import io.sandrift.volume.api.scrub.ServerScrubView.Comparison;
@@ -84,13 +84,12 @@ public final class ScrubResource implements AdminResource {
   }
 
   private void begin(Exchange exchange) {
-    RequestBody body = exchange.body("server", "bytesPerSecond", "keepPrimary");
-    long rate = body.integer("bytesPerSecond", 0);
-    if (body.has("bytesPerSecond") && rate < MIN_RATE) {
+    ScrubRequest body = exchange.body(ScrubRequest.class);
+    long rate = body.bytesPerSecond().orElse(0L);
+    if (body.bytesPerSecond().isPresent() && rate < MIN_RATE) {
       throw new Problem(422, "the rate is " + rate + " bytes a second; give 1MiB or more");
     }
-    exchange.answer(
-        ask(body.text("server", ""), new Order(true, rate, body.bool("keepPrimary", false))));
+    exchange.answer(ask(body.server(), new Order(true, rate, body.keepPrimary())));
   }
 
   /**

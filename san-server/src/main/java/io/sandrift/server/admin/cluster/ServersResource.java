@@ -8,7 +8,6 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.query.RedundancyQuery;
@@ -17,7 +16,9 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.cluster.AddressUsersView;
+import io.sandrift.volume.api.cluster.MaintenanceRequest;
 import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerRemovalRequest;
 import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.Redundancy;
@@ -120,15 +121,15 @@ public final class ServersResource implements AdminResource {
   private void beginMaintenance(Exchange exchange) {
     int mostNames = ListRequest.maxNames(exchange);
     ServerId server = known(exchange);
-    RequestBody body = exchange.body("seconds", "force");
-    long seconds = body.integer("seconds");
+    MaintenanceRequest body = exchange.body(MaintenanceRequest.class);
+    long seconds = body.seconds();
     if (seconds < 1 || seconds > MAX_MAINTENANCE.toSeconds()) {
       throw new Problem(
           422,
           "a maintenance lasts from 1 s to %d days, not %d s; for longer, remove the server"
               .formatted(MAX_MAINTENANCE.toDays(), seconds));
     }
-    if (!body.bool("force", false)) {
+    if (!body.force()) {
       requireSpare(server);
     }
     Instant until = distribution.maintenance().endAfter(seconds);
@@ -183,7 +184,7 @@ public final class ServersResource implements AdminResource {
   private void remove(Exchange exchange) {
     int mostNames = ListRequest.maxNames(exchange);
     ServerId server = known(exchange);
-    long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond", 0);
+    long rate = exchange.body(ServerRemovalRequest.class).bytesPerSecond();
     String operation = removal.begin(server, rate, exchange.caller().name());
     exchange.accepted(operation, view(server, mostNames));
   }

@@ -6,7 +6,6 @@ import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Page;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.Tokens;
@@ -14,7 +13,10 @@ import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.users.CallerView;
+import io.sandrift.volume.api.users.QuotaRequest;
 import io.sandrift.volume.api.users.UserList;
+import io.sandrift.volume.api.users.UserRequest;
+import io.sandrift.volume.api.users.UserTokenRequest;
 import io.sandrift.volume.api.users.UserTokenView;
 import io.sandrift.volume.api.users.UserView;
 import io.sandrift.volume.listing.Order;
@@ -34,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UsersResource implements AdminResource {
 
-  private static final String LIFETIME = "expiresInSeconds";
   private static final Duration MAX_LIFETIME = Duration.ofDays(3650);
 
   private final Users users;
@@ -81,20 +82,24 @@ public final class UsersResource implements AdminResource {
   }
 
   private void create(Exchange exchange) {
-    RequestBody body = exchange.body("name", "role", "prefix", "quotaBytes", LIFETIME);
+    UserRequest body = exchange.body(UserRequest.class);
     String token = Tokens.make();
     User user;
     try {
       var now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
       user =
           new User(
-              body.text("name"),
-              Role.ofUser(body.text("role")),
+              body.name(),
+              Role.ofUser(body.role()),
               Tokens.hash(token),
               now,
               now,
               scope(body),
-              lifetime(body).filter(time -> !time.isZero()).map(now::plus).orElse(null),
+              body.expiresInSeconds()
+                  .map(UsersResource::lifetime)
+                  .filter(time -> !time.isZero())
+                  .map(now::plus)
+                  .orElse(null),
               maker(exchange));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
@@ -111,8 +116,7 @@ public final class UsersResource implements AdminResource {
     exchange.created("/v1/users/" + user.name(), new UserTokenView(view(user), token));
   }
 
-  private Optional<Duration> lifetime(RequestBody body) {
-    long seconds = body.integer(LIFETIME, 0);
+  private static Duration lifetime(long seconds) {
     if (seconds < 0 || seconds > MAX_LIFETIME.toSeconds()) {
       throw new Problem(
           422,
@@ -120,18 +124,18 @@ public final class UsersResource implements AdminResource {
               + MAX_LIFETIME.toDays()
               + " days; give 0 for one that never expires");
     }
-    return body.has(LIFETIME) ? Optional.of(Duration.ofSeconds(seconds)) : Optional.empty();
+    return Duration.ofSeconds(seconds);
   }
 
-  private @Nullable Scope scope(RequestBody body) {
-    if (!body.has("prefix")) {
-      if (body.has("quotaBytes")) {
+  private @Nullable Scope scope(UserRequest body) {
+    if (body.prefix() == null) {
+      if (body.quotaBytes().isPresent()) {
         throw new IllegalArgumentException(
             "a quota needs a prefix, which says whose volumes count");
       }
       return null;
     }
-    Scope scope = new Scope(body.text("prefix"), body.amount("quotaBytes", 0));
+    Scope scope = new Scope(body.prefix(), body.quotaBytes().orElse(0L));
     for (User other : users.list()) {
       Scope theirs = other.scope();
       if (theirs != null && theirs.overlaps(scope)) {
@@ -147,9 +151,9 @@ public final class UsersResource implements AdminResource {
 
   private void setQuota(Exchange exchange) {
     User user = find(exchange);
-    long bytes = exchange.body("quotaBytes").amount("quotaBytes");
+    long bytes = exchange.body(QuotaRequest.class).quotaBytes();
     Scope scope = user.scope();
-    if (scope == null || bytes < 0) {
+    if (scope == null) {
       throw new Problem(
           422, "a quota is 0 or more bytes, for a user who was created with a prefix");
     }
@@ -171,7 +175,10 @@ public final class UsersResource implements AdminResource {
 
   private void rotate(Exchange exchange) {
     Optional<Duration> lifetime =
-        exchange.hasBody() ? lifetime(exchange.body(LIFETIME)) : Optional.empty();
+        exchange
+            .optionalBody(UserTokenRequest.class)
+            .expiresInSeconds()
+            .map(UsersResource::lifetime);
     User user = find(exchange);
     String token = Tokens.make();
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
@@ -9,7 +8,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.ZoneQuery;
@@ -17,10 +15,12 @@ import io.sandrift.server.net.zone.Subnet;
 import io.sandrift.server.net.zone.ZoneSettings;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.volume.api.cluster.ZoneList;
+import io.sandrift.volume.api.cluster.ZonesRequest;
 import io.sandrift.volume.text.Words;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -30,8 +30,7 @@ import java.util.function.ToLongFunction;
  */
 public final class ZonesResource implements AdminResource {
   private static final String PATH = "/v1/zones";
-  private static final String PREFERRED = "preferred";
-  private static final String HOSTS = "hosts";
+
   private static final int MAX_SUBNETS = 256;
 
   private final Zones zones;
@@ -82,15 +81,17 @@ public final class ZonesResource implements AdminResource {
   }
 
   private void set(Exchange exchange) {
-    RequestBody body = exchange.body(PREFERRED, HOSTS);
+    ZonesRequest body = exchange.body(ZonesRequest.class);
     List<String> known = query.all(ensemble()).stream().map(ZoneQuery.Zone::name).toList();
-    String typed = body.text(PREFERRED, "").strip();
+    String typed = body.preferred().orElse("").strip();
     String preferred = typed.isEmpty() ? "" : zoneAmong(known, typed);
-    Map<String, List<Subnet>> hosts = hosts(body, known);
+    Map<String, List<Subnet>> hosts =
+        hosts(Objects.requireNonNullElse(body.hosts(), Map.of()), known);
     JsonNode before = Json.MAPPER.valueToTree(zones.settings());
     zones.change(
         settings -> {
-          ZoneSettings next = body.has(PREFERRED) ? settings.preferring(preferred) : settings;
+          ZoneSettings next =
+              body.preferred().isPresent() ? settings.preferring(preferred) : settings;
           for (Map.Entry<String, List<Subnet>> each : hosts.entrySet()) {
             next = next.withHosts(each.getKey(), each.getValue());
           }
@@ -100,22 +101,16 @@ public final class ZonesResource implements AdminResource {
     show(exchange);
   }
 
-  private static Map<String, List<Subnet>> hosts(RequestBody body, List<String> known) {
+  private static Map<String, List<Subnet>> hosts(
+      Map<String, List<String>> byZone, List<String> known) {
     Map<String, List<Subnet>> hosts = new LinkedHashMap<>();
-    if (!body.has(HOSTS)) {
-      return hosts;
-    }
-    if (!(body.raw(HOSTS) instanceof ObjectNode byZone)) {
-      throw new Problem(
-          422, "hosts must list subnets by zone, as in {\"east\": [\"10.1.0.0/25\"]}");
-    }
-    for (String zone : (Iterable<String>) byZone::fieldNames) {
-      List<String> texts = RequestBody.of(byZone).texts(zone);
+    for (Map.Entry<String, List<String>> zone : byZone.entrySet()) {
+      List<String> texts = zone.getValue();
       if (texts.size() > MAX_SUBNETS) {
         throw new Problem(422, "a zone may have " + MAX_SUBNETS + " subnets; use larger ones");
       }
       try {
-        hosts.put(zoneAmong(known, zone), texts.stream().map(Subnet::parse).toList());
+        hosts.put(zoneAmong(known, zone.getKey()), texts.stream().map(Subnet::parse).toList());
       } catch (IllegalArgumentException e) {
         throw new Problem(422, Exchange.shortened(String.valueOf(e.getMessage())));
       }

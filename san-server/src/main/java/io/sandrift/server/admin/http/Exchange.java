@@ -10,6 +10,8 @@ import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.JsonDiff;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.RequestField;
 import io.sandrift.volume.text.Times;
 import io.sandrift.volume.text.Words;
 import java.io.ByteArrayInputStream;
@@ -212,42 +214,30 @@ public final class Exchange {
   }
 
   /**
-   * The body: a JSON object that has no other fields than these.
+   * The body: a JSON object that has no other fields than the record's.
    *
-   * @throws Problem 400, 413 or 415
+   * @throws Problem 400, 403, 413, 415 or 422
    */
-  public RequestBody body(String... fields) {
-    RequestBody parsed = unauditedBody(fields);
+  public <T extends ApiRequest> T body(Class<T> type) {
+    expectJson();
+    RequestBody parsed = RequestBody.parse(bytes(), Set.copyOf(RequestField.names(type)));
+    ScopeCheck.requireBody(caller, parsed.object());
     body = parsed;
-    return parsed;
+    return RequestReader.read(parsed.object(), type);
   }
 
   /** As {@link #body}, but the body may be absent. */
-  public RequestBody optionalBody(String... fields) {
-    return hasBody() ? body(fields) : RequestBody.of(JsonNodeFactory.instance.objectNode());
+  public <T extends ApiRequest> T optionalBody(Class<T> type) {
+    return hasBody() ? body(type) : RequestReader.read(JsonNodeFactory.instance.objectNode(), type);
   }
 
-  public boolean hasBody() {
+  private boolean hasBody() {
     return bytes().length > 0;
   }
 
   /** Refuses a body that has any fields. The body may be absent. */
   public void expectNoFields() {
-    if (hasBody()) {
-      body();
-    }
-  }
-
-  /**
-   * As {@link #body}, but the body isn't recorded in the audit log.
-   *
-   * @throws Problem 400, 413 or 415
-   */
-  RequestBody unauditedBody(String... fields) {
-    expectJson();
-    RequestBody parsed = RequestBody.parse(bytes(), Set.of(fields));
-    ScopeCheck.requireBody(caller, parsed.object());
-    return parsed;
+    optionalBody(ApiRequest.Empty.class);
   }
 
   /**
@@ -255,16 +245,14 @@ public final class Exchange {
    *
    * @throws Problem 400, 413, 415 or 422
    */
-  public PlanBody planBody(String... fields) {
+  public PlanBody planBody() {
     expectJson();
     int most = route.mostBodyBytes();
     requireLength(context.req().getContentLengthLong(), most);
     byte[] read = bytes;
     try {
       return PlanBody.read(
-          read == null ? context.req().getInputStream() : new ByteArrayInputStream(read),
-          most,
-          Set.of(fields));
+          read == null ? context.req().getInputStream() : new ByteArrayInputStream(read), most);
     } catch (Problem problem) {
       skipBody();
       throw problem;

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.RequestField;
+import io.sandrift.volume.api.repartition.PlanRunRequest;
 import io.sandrift.volume.repartition.Plan;
 import io.sandrift.volume.repartition.PlanJson;
 import java.io.FilterInputStream;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param plan null if there is none
  * @param rest the other fields
  */
-public record PlanBody(@Nullable Plan plan, RequestBody rest) {
+public record PlanBody(@Nullable Plan plan, PlanRunRequest rest) {
 
   /** The most that all fields besides the plan may take: as much as any other request's body. */
   private static final int MAX_REST_BYTES = AdminRoutes.MAX_BODY_BYTES;
@@ -53,7 +55,8 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
    * @throws Problem 400 if the body is not a JSON object with known fields, 413 if it is too long,
    *     422 if the plan is invalid
    */
-  static PlanBody read(InputStream body, int most, Set<String> fields) {
+  static PlanBody read(InputStream body, int most) {
+    Set<String> fields = Set.copyOf(RequestField.names(PlanRunRequest.class));
     Metered metered = new Metered(body, most);
     try (JsonParser parser = JSON.createParser(metered)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -79,7 +82,7 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
       if (parser.nextToken() != null) {
         throw new Problem(400, "the body continues after its JSON object");
       }
-      return new PlanBody(plan, RequestBody.of(rest));
+      return new PlanBody(plan, RequestReader.read(rest, PlanRunRequest.class));
     } catch (JsonProcessingException e) {
       throw RequestBody.noJson(e);
     } catch (IOException e) {

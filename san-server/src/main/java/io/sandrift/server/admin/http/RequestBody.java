@@ -13,15 +13,13 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.audit.JsonDiff;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Gives typed access to the fields of a request's JSON body. A missing field that is required, or a
- * field of the wrong type, throws a {@link Problem} with status 422 that names the field.
+ * The JSON object of a request's body, parsed strictly. {@link RequestReader} makes a record of it.
  */
 public final class RequestBody {
 
@@ -31,9 +29,9 @@ public final class RequestBody {
   /** Refused requests are audited too. An S3 secret key may contain slashes. */
   private static final Pattern LOGIN_IN_URL = Pattern.compile("://[^\\s\"]{1,300}@");
 
-  private final JsonNode node;
+  private final ObjectNode node;
 
-  private RequestBody(JsonNode node) {
+  private RequestBody(ObjectNode node) {
     this.node = node;
   }
 
@@ -50,18 +48,13 @@ public final class RequestBody {
       // Reading from memory fails only on a bad encoding, and the message quotes some bytes.
       throw new Problem(400, "the body is no valid JSON in UTF-8");
     }
-    if (!node.isObject()) {
+    if (!(node instanceof ObjectNode object)) {
       throw noObject(fields);
     }
     for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
       requireKnown(names.next(), fields);
     }
-    return new RequestBody(node);
-  }
-
-  /** Wraps a body that was parsed elsewhere. */
-  public static RequestBody of(ObjectNode node) {
-    return new RequestBody(node);
+    return new RequestBody(object);
   }
 
   /** Says where the mistake is. The parser's own message quotes the body, and a secret with it. */
@@ -92,7 +85,7 @@ public final class RequestBody {
    * Names the unknown field, unless the request takes a secret, which may have been sent as a field
    * name.
    */
-  public static void requireKnown(String name, Set<String> fields) {
+  static void requireKnown(String name, Set<String> fields) {
     if (!fields.contains(name)) {
       boolean takesSecret =
           fields.stream().anyMatch(field -> JsonDiff.SECRET.matcher(field).find());
@@ -105,93 +98,21 @@ public final class RequestBody {
     }
   }
 
-  /** Whether the field is there, and not null. */
-  public boolean has(String field) {
-    return node.hasNonNull(field);
-  }
-
   /** All fields as they stand. */
-  public JsonNode object() {
+  ObjectNode object() {
     return node;
   }
 
-  /** The field as it stands; a missing node if it isn't there. */
-  public JsonNode raw(String field) {
-    return node.path(field);
-  }
-
-  public String text(String field) {
-    JsonNode value = node.path(field);
-    if (!value.isTextual()) {
+  /**
+   * A string that a request needs only in some cases.
+   *
+   * @throws Problem 422 if it is null
+   */
+  public static String required(@Nullable String value, String field) {
+    if (value == null) {
       throw new Problem(422, "field '" + field + "' is missing or no string");
     }
-    return value.textValue();
-  }
-
-  public String text(String field, String fallback) {
-    return node.has(field) ? text(field) : fallback;
-  }
-
-  public long integer(String field) {
-    JsonNode value = node.path(field);
-    if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-      throw new Problem(
-          422, "field '" + field + "' is missing or no integer from 0 to 9223372036854775807");
-    }
-    return value.longValue();
-  }
-
-  public long integer(String field, long fallback) {
-    return node.has(field) ? integer(field) : fallback;
-  }
-
-  /** A non-negative integer. */
-  public long amount(String field) {
-    long value = integer(field);
-    if (value < 0) {
-      throw new Problem(422, "field '" + field + "' is " + value + "; expected 0 or more");
-    }
     return value;
-  }
-
-  public long amount(String field, long fallback) {
-    return node.has(field) ? amount(field) : fallback;
-  }
-
-  public int int32(String field, int fallback) {
-    long value = integer(field, fallback);
-    if (value != (int) value) {
-      throw new Problem(422, "field '" + field + "' is " + value + ", far out of range");
-    }
-    return (int) value;
-  }
-
-  public boolean bool(String field, boolean fallback) {
-    if (!node.has(field)) {
-      return fallback;
-    }
-    if (!node.path(field).isBoolean()) {
-      throw new Problem(422, "field '" + field + "' is neither true nor false");
-    }
-    return node.path(field).booleanValue();
-  }
-
-  /** A list of strings; empty if the field isn't there. */
-  public List<String> texts(String field) {
-    List<String> values = new ArrayList<>();
-    if (!node.has(field)) {
-      return values;
-    }
-    if (!node.path(field).isArray()) {
-      throw new Problem(422, "field '" + field + "' is no list");
-    }
-    for (JsonNode element : node.path(field)) {
-      if (!element.isTextual()) {
-        throw new Problem(422, "field '" + field + "' has an element that is no string");
-      }
-      values.add(element.textValue());
-    }
-    return values;
   }
 
   /** The object as text, for people: at most {@link #SHOWN} characters, and no secrets. */

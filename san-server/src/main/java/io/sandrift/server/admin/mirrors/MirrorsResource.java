@@ -6,7 +6,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
@@ -14,13 +13,22 @@ import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorSettings;
+import io.sandrift.volume.api.mirrors.DemotionRequest;
+import io.sandrift.volume.api.mirrors.MirrorChangeRequest;
 import io.sandrift.volume.api.mirrors.MirrorDrill;
+import io.sandrift.volume.api.mirrors.MirrorDrillRequest;
+import io.sandrift.volume.api.mirrors.MirrorPruneRequest;
+import io.sandrift.volume.api.mirrors.MirrorReleaseRequest;
+import io.sandrift.volume.api.mirrors.MirrorRequest;
 import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PromotionRequest;
 import io.sandrift.volume.catalog.Volume;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/mirrors}: creates, shows, tests and deletes mirrors, and changes their roles.
@@ -72,13 +80,10 @@ public final class MirrorsResource implements AdminResource {
 
   private void create(Exchange exchange) {
     coordination.require();
-    RequestBody body = exchange.body("name", "pair", "volumes", "label", "intervalSeconds");
-    MirrorSettings settings =
-        new MirrorSettings(
-            body.integer("intervalSeconds", MirrorSettings.DEFAULT_INTERVAL.toSeconds()),
-            body.text("label", ""));
+    MirrorRequest body = exchange.body(MirrorRequest.class);
+    MirrorSettings settings = new MirrorSettings(body.intervalSeconds(), body.label());
     Mirror mirror =
-        mirroring.commands().create(body.text("name"), body.text("pair"), volumes(body), settings);
+        mirroring.commands().create(body.name(), body.pair(), volumes(body.volumes()), settings);
     exchange.created(ALL + "/" + mirror.name(), view(exchange, mirror));
   }
 
@@ -87,8 +92,8 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void set(Exchange exchange) {
-    RequestBody body = exchange.body("intervalSeconds", "volumes", "keepSeconds");
-    if (!body.has("intervalSeconds") && !body.has("volumes") && !body.has("keepSeconds")) {
+    MirrorChangeRequest body = exchange.body(MirrorChangeRequest.class);
+    if (body.intervalSeconds() == null && body.volumes() == null && body.keepSeconds() == null) {
       throw new Problem(422, "say what to change: intervalSeconds, volumes, keepSeconds");
     }
     Mirror mirror =
@@ -96,24 +101,24 @@ public final class MirrorsResource implements AdminResource {
             .commands()
             .set(
                 name(exchange),
-                number(body, "intervalSeconds"),
-                body.has("volumes") ? Optional.of(volumes(body)) : Optional.empty(),
-                number(body, "keepSeconds"));
+                number(body.intervalSeconds()),
+                Optional.ofNullable(body.volumes()).map(this::volumes),
+                number(body.keepSeconds()));
     exchange.answer(view(exchange, mirror));
   }
 
-  private static OptionalLong number(RequestBody body, String field) {
-    return body.has(field) ? OptionalLong.of(body.integer(field)) : OptionalLong.empty();
+  private static OptionalLong number(@Nullable Long value) {
+    return value == null ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
   private void release(Exchange exchange) {
     String name = name(exchange);
-    List<Volume> named = volumes(exchange.optionalBody("volumes"));
+    List<Volume> named = volumes(exchange.optionalBody(MirrorReleaseRequest.class).volumes());
     exchange.answer(view(exchange, mirroring.points().release(name, named)));
   }
 
   private void prune(Exchange exchange) {
-    String through = exchange.optionalBody("through").text("through", "");
+    String through = exchange.optionalBody(MirrorPruneRequest.class).through();
     exchange.answer(view(exchange, mirroring.points().prune(name(exchange), through)));
   }
 
@@ -125,7 +130,7 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void demote(Exchange exchange) {
-    boolean isForced = exchange.optionalBody("force").bool("force", false);
+    boolean isForced = exchange.optionalBody(DemotionRequest.class).force();
     exchange.answer(
         view(
             exchange,
@@ -135,9 +140,9 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void promote(Exchange exchange) {
-    RequestBody body = exchange.optionalBody("force", "acceptLoss", "point");
-    if (!body.bool("force", false)) {
-      if (body.has("point")) {
+    PromotionRequest body = exchange.optionalBody(PromotionRequest.class);
+    if (!body.force()) {
+      if (body.point() != null) {
         throw new Problem(422, "point needs force, since the writes after that point are left out");
       }
       exchange.answer(view(exchange, mirroring.roles().promote(name(exchange))));
@@ -146,7 +151,7 @@ public final class MirrorsResource implements AdminResource {
     Mirror mirror =
         mirroring
             .roles()
-            .force(name(exchange), body.text("point", ""), body.bool("acceptLoss", false));
+            .force(name(exchange), Objects.requireNonNullElse(body.point(), ""), body.acceptLoss());
     ObjectNode opened = Json.MAPPER.createObjectNode();
     mirror
         .newestPoint()
@@ -157,15 +162,9 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void test(Exchange exchange) {
-    RequestBody body = exchange.optionalBody("suffix", "point", "withLabels");
+    MirrorDrillRequest body = exchange.optionalBody(MirrorDrillRequest.class);
     MirrorDrill drill =
-        mirroring
-            .drills()
-            .test(
-                name(exchange),
-                body.text("point", ""),
-                body.text("suffix", "-test"),
-                body.bool("withLabels", false));
+        mirroring.drills().test(name(exchange), body.point(), body.suffix(), body.withLabels());
     drill.clones().forEach(exchange::concerns);
     exchange.answer(201, drill);
   }
@@ -177,12 +176,8 @@ public final class MirrorsResource implements AdminResource {
     };
   }
 
-  private List<Volume> volumes(RequestBody body) {
-    return body.texts("volumes").stream()
-        .distinct()
-        .limit(Mirror.MAX_VOLUMES + 1)
-        .map(volumes::volume)
-        .toList();
+  private List<Volume> volumes(List<String> names) {
+    return names.stream().distinct().limit(Mirror.MAX_VOLUMES + 1).map(volumes::volume).toList();
   }
 
   private String name(Exchange exchange) {

@@ -4,12 +4,14 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.mirroring.link.Endpoint;
 import io.sandrift.server.mirroring.link.Pair;
+import io.sandrift.volume.api.mirrors.PairLimitsRequest;
+import io.sandrift.volume.api.mirrors.PairRequest;
+import io.sandrift.volume.api.mirrors.PairTokenRequest;
 import io.sandrift.volume.api.mirrors.PairTokenView;
 import io.sandrift.volume.api.mirrors.PairView;
 import java.io.IOException;
@@ -51,55 +53,48 @@ public final class PairsResource implements AdminResource {
 
   private void invite(Exchange exchange) throws IOException {
     coordination.require();
-    RequestBody body = exchange.optionalBody("addresses", "replaces");
+    PairTokenRequest body = exchange.optionalBody(PairTokenRequest.class);
     PairTokenView token =
         mirroring
             .pairs()
             .invite(
-                own.at(body.texts("addresses")),
+                own.at(body.addresses()),
                 exchange.caller().name(),
                 exchange.issuer(),
-                body.text("replaces", ""));
+                body.replaces());
     exchange.secret();
     exchange.answer(token);
   }
 
   private void pair(Exchange exchange) throws IOException {
     coordination.require();
-    RequestBody body =
-        exchange.body(
-            "name", "token", "as", "replace", "addresses", "quotaBytes", "bytesPerSecond");
+    PairRequest body = exchange.body(PairRequest.class);
     // An invalid limit must not use the token up.
-    limits(body, Pair.Limits.NONE);
+    limits(body.limits(), Pair.Limits.NONE);
     Pair joined =
         mirroring
             .pairs()
-            .join(
-                body.text("name"),
-                body.text("token"),
-                body.text("as"),
-                own.at(body.texts("addresses")),
-                body.bool("replace", false));
-    exchange.answer(201, limited(joined, body));
+            .join(body.name(), body.token(), body.as(), own.at(body.addresses()), body.replace());
+    exchange.answer(201, limited(joined, body.limits()));
   }
 
   private void limit(Exchange exchange) {
     coordination.require();
-    RequestBody body = exchange.body("quotaBytes", "bytesPerSecond");
-    if (!body.has("quotaBytes") && !body.has("bytesPerSecond")) {
+    PairLimitsRequest body = exchange.body(PairLimitsRequest.class);
+    if (body.isEmpty()) {
       throw new Problem(422, "say what to change: quotaBytes, bytesPerSecond");
     }
     exchange.answer(limited(mirroring.pairs().named(exchange.path("pair")), body));
   }
 
-  private PairView limited(Pair pair, RequestBody body) {
+  private PairView limited(Pair pair, PairLimitsRequest body) {
     return mirroring.views().of(mirroring.pairs().limit(pair, before -> limits(body, before)));
   }
 
-  private static Pair.Limits limits(RequestBody body, Pair.Limits before) {
+  private static Pair.Limits limits(PairLimitsRequest body, Pair.Limits before) {
     return new Pair.Limits(
-        body.amount("quotaBytes", before.quotaBytes()),
-        body.amount("bytesPerSecond", before.bytesPerSecond()));
+        body.quotaBytes().orElse(before.quotaBytes()),
+        body.bytesPerSecond().orElse(before.bytesPerSecond()));
   }
 
   private void unpair(Exchange exchange) {

@@ -4,12 +4,12 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.AuditStatusQuery;
 import io.sandrift.server.monitoring.audit.forward.AuditCopySetting;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.audit.AuditCopyRequest;
 import io.sandrift.volume.api.audit.AuditCopyView;
 
 /**
@@ -36,11 +36,11 @@ public final class AuditStatusResource implements AdminResource {
   }
 
   private void setCopy(Exchange exchange) {
-    RequestBody body = exchange.body("enabled");
-    if (!body.has("enabled")) {
+    AuditCopyRequest body = exchange.body(AuditCopyRequest.class);
+    if (body.enabled() == null) {
       throw new Problem(422, "field 'enabled' is missing; give true or false");
     }
-    AuditCopyView wanted = new AuditCopyView(body.bool("enabled", false));
+    AuditCopyView wanted = new AuditCopyView(body.enabled());
     zookeeper.require();
     AuditCopyView before = new AuditCopyView(copy.isEnabled());
     copy.set(wanted.enabled());

@@ -60,15 +60,15 @@ final class ChannelViews {
     Channel.Smtp smtp = channel.smtp();
     return new ChannelView(
         channel.name(),
-        new OpenEnum<>(ChannelRequest.word(kind)),
+        new OpenEnum<>(NewChannel.word(kind)),
         channel.destination(),
         channel.created(),
         isHeartbeat ? channel.everySeconds() : null,
         isHeartbeat ? null : channel.label(),
         (isHeartbeat || kind.isForAudit()) ? null : channel.onlyCritical(),
-        kind == Channel.Kind.WEBHOOK ? ChannelRequest.word(channel.format()) : null,
+        kind == Channel.Kind.WEBHOOK ? NewChannel.word(channel.format()) : null,
         smtp == null ? null : smtp.host() + ":" + smtp.port(),
-        smtp == null ? null : ChannelRequest.word(smtp.tls()),
+        smtp == null ? null : NewChannel.word(smtp.tls()),
         smtp == null ? null : smtp.from(),
         lastDelivered,
         error,

@@ -75,7 +75,7 @@ public final class ChannelsResource implements AdminResource {
   }
 
   private void add(Exchange exchange) {
-    Channel channel = ChannelRequest.read(exchange, notifications.sender(), clock.instant());
+    Channel channel = NewChannel.read(exchange, notifications.sender(), clock.instant());
     zookeeper.require();
     if (notifications.tables().channels().size() >= ChannelSender.MAX_CHANNELS) {
       throw new Problem(

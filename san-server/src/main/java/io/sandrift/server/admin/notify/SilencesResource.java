@@ -5,13 +5,13 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.notify.NotifyTables;
 import io.sandrift.server.monitoring.notify.policy.Silence;
 import io.sandrift.volume.api.notify.SilenceList;
+import io.sandrift.volume.api.notify.SilenceRequest;
 import io.sandrift.volume.api.notify.SilenceView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.text.ControlCharacters;
@@ -62,7 +62,7 @@ public final class SilencesResource implements AdminResource {
   }
 
   private void add(Exchange exchange) {
-    RequestBody body = exchange.body("seconds", "alert", "server", "volume", "reason");
+    SilenceRequest body = exchange.body(SilenceRequest.class);
     Instant now = clock.instant();
     Silence silence = Problem.checked(422, () -> silence(body, exchange.caller().name(), now));
     zookeeper.require();
@@ -73,18 +73,18 @@ public final class SilencesResource implements AdminResource {
     exchange.created(PATH + "/" + silence.id(), view(silence));
   }
 
-  private static Silence silence(RequestBody body, String user, Instant now) {
-    long seconds = body.integer("seconds");
-    String alert = alertName(body.text("alert", ""));
+  private static Silence silence(SilenceRequest body, String user, Instant now) {
+    long seconds = body.seconds();
+    String alert = alertName(body.alert());
     if (seconds < 1 || seconds > (alert.isEmpty() ? MAX_DURATION : Durations.FOREVER).toSeconds()) {
       throw new IllegalArgumentException(
           "a silence of "
               + seconds
               + " s is out of range; expected 1s to 90d, or longer for one alert");
     }
-    String server = body.text("server", "");
-    String volume = body.text("volume", "").toLowerCase(Locale.ROOT);
-    String reason = body.text("reason", "");
+    String server = body.server();
+    String volume = body.volume().toLowerCase(Locale.ROOT);
+    String reason = body.reason();
     if (reason.length() > MAX_REASON_CHARACTERS) {
       throw new IllegalArgumentException(
           "a reason has at most " + MAX_REASON_CHARACTERS + " characters");

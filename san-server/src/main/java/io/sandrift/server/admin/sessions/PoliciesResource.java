@@ -1,13 +1,11 @@
 package io.sandrift.server.admin.sessions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.ClientLink;
@@ -20,11 +18,11 @@ import io.sandrift.server.distribution.policy.PolicyKind;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.volume.api.sessions.PolicyList;
+import io.sandrift.volume.api.sessions.PolicyRequest;
 import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.catalog.VolumeProperties;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,21 +94,14 @@ public final class PoliciesResource implements AdminResource {
 
   private void set(Exchange exchange) {
     String service = service(exchange);
-    RequestBody body = exchange.body("policy", "link", "parameters");
+    PolicyRequest body = exchange.body(PolicyRequest.class);
     ServicePolicy before = distribution.policy(service);
     try {
-      Map<String, String> values = new HashMap<>();
-      JsonNode parameters = body.raw("parameters");
-      if (body.has("parameters") && !parameters.isObject()) {
-        throw new Problem(422, "field 'parameters' is no object");
-      }
-      for (var entry : parameters.properties()) {
-        values.put(entry.getKey(), entry.getValue().asText());
-      }
+      Map<String, String> values = Objects.requireNonNullElse(body.parameters(), Map.of());
       ServicePolicy policy =
           new ServicePolicy(
-              new PolicySpec(body.text("policy"), values),
-              ClientLink.of(body.text("link", before.link().word())));
+              new PolicySpec(body.policy(), values),
+              ClientLink.of(body.link().orElse(before.link().word())));
       distribution.setPolicy(service, policy);
       exchange.changed(audited(before), audited(policy));
       exchange.answer(view(service, policy, List.of(), List.of()));

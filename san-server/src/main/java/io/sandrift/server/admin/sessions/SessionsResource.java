@@ -6,7 +6,6 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.query.ServerStatus;
@@ -20,6 +19,7 @@ import io.sandrift.server.net.zone.Zones;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.sessions.AssignmentList;
 import io.sandrift.volume.api.sessions.AssignmentView;
+import io.sandrift.volume.api.sessions.MoveRequest;
 import io.sandrift.volume.api.sessions.SessionList;
 import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.catalog.CatalogException;
@@ -180,12 +180,12 @@ public final class SessionsResource implements AdminResource {
   }
 
   private void move(Exchange exchange) {
-    RequestBody body = exchange.body("to", "reason");
-    ServerId to = Problem.checked(422, () -> new ServerId(body.text("to")));
+    MoveRequest body = exchange.body(MoveRequest.class);
+    ServerId to = Problem.checked(422, () -> new ServerId(body.to()));
     String id = exchange.path("id");
     DistributionCalls.answerTo(distribution.session(id))
         .ifPresent(session -> exchange.concerns(session.volume()));
-    String reason = body.text("reason", "asked for by an administrator");
+    String reason = body.reason();
     if (exchange.prefersAsync()) {
       SessionView session = detailed(id);
       exchange.accepted(

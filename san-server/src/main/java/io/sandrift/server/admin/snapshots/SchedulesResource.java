@@ -1,16 +1,15 @@
 package io.sandrift.server.admin.snapshots;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.volumes.VolumesResource;
+import io.sandrift.volume.api.snapshots.SchedulesRequest;
 import io.sandrift.volume.api.snapshots.SnapshotScheduleList;
 import io.sandrift.volume.api.snapshots.SnapshotScheduleView;
 import io.sandrift.volume.api.snapshots.StartTime;
@@ -21,13 +20,11 @@ import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.LimitForecast;
 import io.sandrift.volume.schedule.Schedule;
 import io.sandrift.volume.schedule.Schedules;
-import io.sandrift.volume.schedule.TimeOfDay;
 import io.sandrift.volume.schedule.VolumeSchedules;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -40,13 +37,6 @@ import java.util.stream.Stream;
 public final class SchedulesResource implements AdminResource {
 
   private static final String OF_VOLUME = "/v1/volumes/{name}/schedules";
-
-  /**
-   * Fields that only responses have are ignored, so that a response can be edited and sent back.
-   */
-  private static final Set<String> FIELDS =
-      Set.of(
-          "every", "keep", "at", "zone", "volume", "everySeconds", "next", "paused", "lastError");
 
   private final VolumeCatalog catalog;
   private final Schedules schedules;
@@ -105,13 +95,9 @@ public final class SchedulesResource implements AdminResource {
 
   private void replace(Exchange exchange) {
     Volume volume = volume(exchange);
-    JsonNode listed = exchange.body("schedules", "warnings").raw("schedules");
-    if (!listed.isArray()) {
-      throw new Problem(422, "field 'schedules' is missing or no list");
-    }
+    SchedulesRequest body = exchange.body(SchedulesRequest.class);
     try {
-      List<Schedule> wanted = new ArrayList<>();
-      listed.forEach(element -> wanted.add(schedule(element)));
+      List<Schedule> wanted = body.schedules().stream().map(this::schedule).toList();
       change(exchange, volume, timetable -> timetable.replaced(wanted));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
@@ -157,27 +143,9 @@ public final class SchedulesResource implements AdminResource {
     return VolumesResource.find(exchange, catalog).requireLive();
   }
 
-  private Schedule schedule(JsonNode element) {
-    if (!(element instanceof ObjectNode object) || !object.has("keep")) {
-      throw new Problem(422, "a schedule is an object such as {\"every\":\"1h\",\"keep\":24}");
-    }
-    object.fieldNames().forEachRemaining(field -> RequestBody.requireKnown(field, FIELDS));
-    RequestBody fields = RequestBody.of(object);
+  private Schedule schedule(SchedulesRequest.Schedule asked) {
     return Schedule.starting(
-        Interval.parse(fields.text("every")),
-        timeOfDay(fields),
-        fields.int32("keep", 0),
-        clock.instant());
-  }
-
-  /**
-   * Reads the fields {@code at} and {@code zone} of a schedule of snapshots or backups.
-   *
-   * @throws IllegalArgumentException if one is invalid
-   */
-  public static TimeOfDay timeOfDay(RequestBody fields) {
-    return TimeOfDay.of(
-        fields.has("at") ? fields.text("at") : "", fields.has("zone") ? fields.text("zone") : "");
+        Interval.parse(asked.every()), asked.start().parsed(), asked.keep(), clock.instant());
   }
 
   private SnapshotScheduleList view(Volume volume, VolumeSchedules timetable) {

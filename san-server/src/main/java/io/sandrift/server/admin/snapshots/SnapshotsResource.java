@@ -5,7 +5,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.Snapshot;
@@ -24,6 +23,7 @@ import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.api.snapshots.ChangeList;
 import io.sandrift.volume.api.snapshots.RollbackView;
 import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotRequest;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Labels;
@@ -144,12 +144,12 @@ public final class SnapshotsResource implements AdminResource {
 
   private void take(Exchange exchange) {
     coordination.require();
-    RequestBody body = exchange.body("names", Labels.FIELD);
-    List<SnapshotName> names = names(body);
+    SnapshotRequest body = exchange.body(SnapshotRequest.class);
+    List<SnapshotName> names = names(body.names());
     snapshots.take(
         names,
         "",
-        LabelRequests.given(body),
+        LabelRequests.given(body.labels()),
         volume -> {
           requireNoHelperName(names, volume);
           spaceCheck.require(volume);
@@ -351,8 +351,7 @@ public final class SnapshotsResource implements AdminResource {
     return snapshots.lineages().labels().readAll(found, Snapshot::volume, Snapshot::point);
   }
 
-  private static List<SnapshotName> names(RequestBody body) {
-    List<String> names = body.texts("names");
+  private static List<SnapshotName> names(List<String> names) {
     if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
       throw new Problem(422, "name at least one snapshot, such as db:monday, and each once");
     }

@@ -6,13 +6,15 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.monitoring.audit.RefusedLogin;
+import io.sandrift.volume.api.sso.BrowserLoginRequest;
+import io.sandrift.volume.api.sso.BrowserTokenRequest;
+import io.sandrift.volume.api.sso.DeviceTokenRequest;
 import io.sandrift.volume.api.sso.LoginFlowsView;
 import io.sandrift.volume.api.sso.LoginResultView;
 import io.sandrift.volume.api.sso.SignInView;
@@ -109,21 +111,18 @@ final class LoginResource implements AdminResource {
   }
 
   private void beginInBrowser(Exchange exchange) {
-    String redirect = exchange.body("redirect").text("redirect");
+    String redirect = exchange.body(BrowserLoginRequest.class).redirect();
     zookeeper.require();
     exchange.answer(flows.beginInBrowser(redirect));
   }
 
   private void finishInBrowser(Exchange exchange) {
-    RequestBody body = exchange.body("ticket", "state", "code");
+    BrowserTokenRequest body = exchange.body(BrowserTokenRequest.class);
     zookeeper.require();
     answer(
         exchange,
         flows.finishInBrowser(
-            body.text("ticket"),
-            body.text("state"),
-            body.text("code"),
-            exchange.caller().address()));
+            body.ticket(), body.state(), body.code(), exchange.caller().address()));
   }
 
   private void beginOnDevice(Exchange exchange) {
@@ -133,7 +132,7 @@ final class LoginResource implements AdminResource {
   }
 
   private void pollOnDevice(Exchange exchange) {
-    String ticket = exchange.body("ticket").text("ticket");
+    String ticket = exchange.body(DeviceTokenRequest.class).ticket();
     zookeeper.require();
     answer(exchange, flows.pollOnDevice(ticket, exchange.caller().address()));
   }

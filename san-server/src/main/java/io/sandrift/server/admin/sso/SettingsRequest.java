@@ -1,14 +1,12 @@
 package io.sandrift.server.admin.sso;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.sso.RoleMapping.Rule;
 import io.sandrift.server.admin.sso.SsoSettings.Client;
 import io.sandrift.server.iscsi.access.SecretCipher;
+import io.sandrift.volume.api.sso.SsoRequest;
 import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.ControlCharacters;
 import java.time.Duration;
@@ -16,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the body of {@code PUT /v1/sso} to the settings. A field that is left out keeps its
@@ -23,9 +22,8 @@ import java.util.UUID;
  *
  * @param ownAddresses the cluster's admin URLs, which are the default redirect addresses
  */
-record SettingsRequest(RequestBody body, SecretCipher cipher, List<String> ownAddresses) {
+record SettingsRequest(SsoRequest body, SecretCipher cipher, List<String> ownAddresses) {
 
-  static final int MAX_RULES = 100;
   private static final int MAX_REDIRECTS = 200;
   private static final int MAX_SCOPES = 20;
   private static final int MAX_CHARACTERS = 255;
@@ -33,25 +31,12 @@ record SettingsRequest(RequestBody body, SecretCipher cipher, List<String> ownAd
   private static final Duration MIN_LIFETIME = Duration.ofMinutes(1);
   private static final Duration MAX_LIFETIME = Duration.ofDays(7);
 
-  static RequestBody bodyOf(Exchange exchange) {
-    return exchange.body(
-        "issuer",
-        "clientId",
-        "clientSecret",
-        "authority",
-        "claim",
-        "roles",
-        "scopes",
-        "redirects",
-        "deviceFlow",
-        "lifetimeSeconds");
-  }
-
   /**
    * @throws Problem 422 if a value can't be used
    */
   SsoSettings applyTo(Optional<SsoSettings> before) {
-    if (before.isEmpty() && !(body.has("issuer") && body.has("clientId") && body.has("roles"))) {
+    if (before.isEmpty()
+        && !(body.issuer().isPresent() && body.clientId().isPresent() && body.roles() != null)) {
       throw new Problem(
           422,
           "single sign-on is off; to switch it on, give an issuer, a client id and at least one role");
@@ -72,32 +57,35 @@ record SettingsRequest(RequestBody body, SecretCipher cipher, List<String> ownAd
 
   private SsoSettings changed(SsoSettings before) {
     Client client = client(before.client());
-    String claim = plain("claim", body.text("claim", before.mapping().claim()));
+    String claim = plain("claim", body.claim().orElse(before.mapping().claim()));
     boolean meansTheSame =
         isSameClient(before.client(), client.issuer(), client.id())
             && claim.equals(before.mapping().claim());
-    List<String> redirects = list("redirects", before.redirects(), MAX_REDIRECTS);
+    List<String> redirects = list("redirects", body.redirects(), before.redirects(), MAX_REDIRECTS);
     return new SsoSettings(
         meansTheSame ? before.generation() : UUID.randomUUID().toString(),
         client,
-        new RoleMapping(claim, body.has("roles") ? rules() : before.mapping().rules()),
-        list("scopes", before.scopes(), MAX_SCOPES).stream().map(SettingsRequest::scope).toList(),
+        new RoleMapping(
+            claim, body.roles() != null ? rules(body.roles()) : before.mapping().rules()),
+        list("scopes", body.scopes(), before.scopes(), MAX_SCOPES).stream()
+            .map(SettingsRequest::scope)
+            .toList(),
         redirects.stream().map(Addresses::redirect).distinct().toList(),
-        body.bool("deviceFlow", before.deviceFlow()),
-        lifetime(body.integer("lifetimeSeconds", before.lifetimeSeconds())));
+        body.deviceFlow().orElse(before.deviceFlow()),
+        lifetime(body.lifetimeSeconds().orElse(before.lifetimeSeconds())));
   }
 
   /** A stored secret is never sent to another issuer, and its authority isn't trusted there. */
   private Client client(Client before) {
-    String issuer = Addresses.issuer(body.text("issuer", before.issuer()));
-    String id = plain("client id", body.text("clientId", before.id()));
+    String issuer = Addresses.issuer(body.issuer().orElse(before.issuer()));
+    String id = plain("client id", body.clientId().orElse(before.id()));
     String sealed = isSameClient(before, issuer, id) ? before.sealedSecret() : "";
-    if (body.has("clientSecret")) {
-      String secret = body.text("clientSecret");
+    if (body.clientSecret() != null) {
+      String secret = body.clientSecret();
       sealed = secret.isEmpty() ? "" : cipher.seal(secret, Client.SECRET_PURPOSE);
     }
     String authority =
-        body.text("authority", issuer.equals(before.issuer()) ? before.authority() : "");
+        body.authority().orElse(issuer.equals(before.issuer()) ? before.authority() : "");
     CertificateAuthorities.context(authority);
     return new Client(issuer, id, sealed, authority);
   }
@@ -106,27 +94,22 @@ record SettingsRequest(RequestBody body, SecretCipher cipher, List<String> ownAd
     return client.issuer().equals(issuer) && client.id().equals(id);
   }
 
-  private List<Rule> rules() {
-    JsonNode rules = body.raw("roles");
-    if (!rules.isArray() || rules.isEmpty() || rules.size() > MAX_RULES) {
-      throw new IllegalArgumentException(
-          "give 1 to " + MAX_RULES + " rules for roles; 'sandrift sso off' admits nobody");
+  private static List<Rule> rules(List<SsoRequest.Rule> rules) {
+    if (rules.isEmpty() || rules.size() > SsoRequest.MAX_RULES) {
+      throw new IllegalArgumentException(SsoRequest.RULES);
     }
-    return rules.valueStream().map(SettingsRequest::rule).distinct().toList();
+    return rules.stream().map(SettingsRequest::rule).distinct().toList();
   }
 
-  private static Rule rule(JsonNode json) {
-    if (!(json instanceof ObjectNode object)
-        || object.size() != 2
-        || object.has("group") == object.has("email")) {
-      throw new IllegalArgumentException("each rule has a role, and either a group or an email");
+  private static Rule rule(SsoRequest.Rule rule) {
+    if (rule.group().isPresent() == rule.email().isPresent()) {
+      throw new IllegalArgumentException(SsoRequest.RULE);
     }
-    RequestBody rule = RequestBody.of(object);
-    Role role = Role.ofUser(rule.text("role"));
-    if (object.has("group")) {
-      return new Rule(role, plain("group", rule.text("group")), false);
+    Role role = Role.ofUser(rule.role());
+    if (rule.group().isPresent()) {
+      return new Rule(role, plain("group", rule.group().get()), false);
     }
-    String email = plain("e-mail address", rule.text("email"));
+    String email = plain("e-mail address", rule.email().orElseThrow());
     if (!email.matches("[!-~&&[^*]]+@[!-~&&[^*]]+")) {
       throw new IllegalArgumentException(
           "'%s' is not one e-mail address in ASCII".formatted(Exchange.shortened(email)));
@@ -134,8 +117,9 @@ record SettingsRequest(RequestBody body, SecretCipher cipher, List<String> ownAd
     return new Rule(role, email.toLowerCase(Locale.ROOT), true);
   }
 
-  private List<String> list(String field, List<String> before, int max) {
-    List<String> values = body.has(field) ? body.texts(field) : before;
+  private static List<String> list(
+      String field, @Nullable List<String> given, List<String> before, int max) {
+    List<String> values = given == null ? before : given;
     if (values.size() > max) {
       throw new IllegalArgumentException(
           "there are %d %s; give up to %d".formatted(values.size(), field, max));

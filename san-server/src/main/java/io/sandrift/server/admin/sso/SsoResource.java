@@ -8,12 +8,13 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Page;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.iscsi.access.SecretCipher;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.sso.EndSignInsRequest;
 import io.sandrift.volume.api.sso.SignInList;
+import io.sandrift.volume.api.sso.SsoRequest;
 import io.sandrift.volume.api.sso.SsoView;
 import io.sandrift.volume.listing.Order;
 import io.sandrift.volume.listing.Slice;
@@ -56,7 +57,7 @@ final class SsoResource implements AdminResource {
   }
 
   private void set(Exchange exchange) {
-    RequestBody body = SettingsRequest.bodyOf(exchange);
+    SsoRequest body = exchange.body(SsoRequest.class);
     zookeeper.require();
     SettingsRequest request = new SettingsRequest(body, cipher, adminUrls.get());
     Optional<SsoSettings> before = tables.readSettings();
@@ -95,7 +96,7 @@ final class SsoResource implements AdminResource {
 
   /** A sign-in that has ended already is ignored, so the request can be repeated. */
   private void end(Exchange exchange) {
-    List<String> ids = exchange.body("ids").texts("ids");
+    List<String> ids = exchange.body(EndSignInsRequest.class).ids();
     if (ids.isEmpty() || !ids.stream().allMatch(id -> id.matches("[0-9a-f]{16}"))) {
       throw new Problem(422, "field 'ids' must list ids as 'sandrift sso list' shows them");
     }

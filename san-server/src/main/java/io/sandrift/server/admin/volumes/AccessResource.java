@@ -21,7 +21,13 @@ import io.sandrift.server.iscsi.access.CopyPass;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.ChapRequest;
+import io.sandrift.volume.api.access.MutualChapRequest;
+import io.sandrift.volume.api.access.OpenRequest;
+import io.sandrift.volume.api.access.PassRequest;
 import io.sandrift.volume.api.access.PassView;
+import io.sandrift.volume.api.access.Revocation;
+import io.sandrift.volume.api.access.RuleRequest;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import java.util.ArrayList;
@@ -30,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /v1/volumes/{name}/access}: manages a volume's access list and CHAP credentials,
@@ -94,9 +101,9 @@ public final class AccessResource implements AdminResource {
         .post(access + "/pass", Role.ADMIN.orPrefix(), this::pass)
         .put(access + "/rules", Role.ADMIN.orPrefix(), this::put)
         .delete(access + "/rules", Role.ADMIN.orPrefix(), this::remove)
-        .put(access + "/chap", Role.ADMIN.orPrefix(), exchange -> chap(exchange, false))
+        .put(access + "/chap", Role.ADMIN.orPrefix(), this::chap)
         .delete(access + "/chap", Role.ADMIN.orPrefix(), exchange -> endChap(exchange, false))
-        .put(access + "/mutual-chap", Role.ADMIN.orPrefix(), exchange -> chap(exchange, true))
+        .put(access + "/mutual-chap", Role.ADMIN.orPrefix(), this::mutualChap)
         .delete(
             access + "/mutual-chap", Role.ADMIN.orPrefix(), exchange -> endChap(exchange, true));
   }
@@ -108,9 +115,9 @@ public final class AccessResource implements AdminResource {
 
   private void open(Exchange exchange) {
     Volume volume = volume(exchange);
-    RequestBody body = exchange.body("open", DISCONNECT, KEEP);
-    boolean open = body.bool("open", true);
-    change(exchange, volume, choice(body).orKeepIf(open), list -> list.opened(open));
+    OpenRequest body = exchange.body(OpenRequest.class);
+    boolean open = body.open();
+    change(exchange, volume, choice(body.revocation()).orKeepIf(open), list -> list.opened(open));
   }
 
   /**
@@ -119,7 +126,7 @@ public final class AccessResource implements AdminResource {
    */
   private void pass(Exchange exchange) {
     Volume volume = volume(exchange);
-    String initiator = exchange.body("initiator").text("initiator", "");
+    String initiator = exchange.body(PassRequest.class).initiator();
     CopyPass pass =
         Problem.checked(422, () -> lists.pass(volume.id(), initiator, exchange.issuer()));
     exchange.secret();
@@ -128,10 +135,13 @@ public final class AccessResource implements AdminResource {
 
   private void put(Exchange exchange) {
     Volume volume = volume(exchange);
-    RequestBody body = exchange.body("allow", "initiator", "network", DISCONNECT, KEEP);
-    AccessRule rule =
-        rule(body.bool("allow", true), body.text("initiator", ""), body.text("network", ""));
-    change(exchange, volume, choice(body).orKeepIf(rule.isAllowed()), list -> list.with(rule));
+    RuleRequest body = exchange.body(RuleRequest.class);
+    AccessRule rule = rule(body.allow(), body.initiator(), body.network());
+    change(
+        exchange,
+        volume,
+        choice(body.revocation()).orKeepIf(rule.isAllowed()),
+        list -> list.with(rule));
   }
 
   private void remove(Exchange exchange) {
@@ -151,30 +161,41 @@ public final class AccessResource implements AdminResource {
     return Problem.checked(422, () -> new AccessRule(isAllowed, initiator, network));
   }
 
-  private void chap(Exchange exchange, boolean isTarget) {
+  private void chap(Exchange exchange) {
     Volume volume = volume(exchange);
-    RequestBody body =
-        isTarget
-            ? exchange.body("user", "secret", DISCONNECT, KEEP)
-            : exchange.body("user", "secret", "initiators", DISCONNECT, KEEP);
-    boolean isTied = body.has("initiators");
-    if (!(isTied && !body.has("secret")) && body.text("secret").matches("(?s).*[\r\n]")) {
-      throw new Problem(
-          422, "the secret ends in a line break, which no initiator can be told; send it without");
-    }
+    ChapRequest body = exchange.body(ChapRequest.class);
+    List<String> initiators = body.initiators();
+    String secret = initiators != null && body.secret() == null ? null : secret(body.secret());
     UnaryOperator<AccessList> change =
         Problem.checked(
             422,
             () ->
-                isTied
-                    ? lists.chapChange(
-                        volume.id(),
-                        body.text("user"),
-                        body.has("secret") ? body.text("secret") : null,
-                        body.texts("initiators").stream().map(InitiatorPattern::new).toList())
+                initiators == null
+                    ? lists.chapChange(volume.id(), body.user(), secret, false)
                     : lists.chapChange(
-                        volume.id(), body.text("user"), body.text("secret"), isTarget));
-    change(exchange, volume, choice(body), change);
+                        volume.id(),
+                        body.user(),
+                        secret,
+                        initiators.stream().map(InitiatorPattern::new).toList()));
+    change(exchange, volume, choice(body.revocation()), change);
+  }
+
+  private void mutualChap(Exchange exchange) {
+    Volume volume = volume(exchange);
+    MutualChapRequest body = exchange.body(MutualChapRequest.class);
+    String secret = secret(body.secret());
+    UnaryOperator<AccessList> change =
+        Problem.checked(422, () -> lists.chapChange(volume.id(), body.user(), secret, true));
+    change(exchange, volume, choice(body.revocation()), change);
+  }
+
+  private static String secret(@Nullable String given) {
+    String secret = RequestBody.required(given, "secret");
+    if (secret.matches("(?s).*[\r\n]")) {
+      throw new Problem(
+          422, "the secret ends in a line break, which no initiator can be told; send it without");
+    }
+    return secret;
   }
 
   private void endChap(Exchange exchange, boolean isTarget) {
@@ -183,8 +204,8 @@ public final class AccessResource implements AdminResource {
     change(exchange, volume, choice(exchange), lists.chapChange(volume.id(), user, null, isTarget));
   }
 
-  private static Choice choice(RequestBody body) {
-    return Choice.of(body.bool(DISCONNECT, false), body.bool(KEEP, false));
+  private static Choice choice(Revocation asked) {
+    return Choice.of(asked.disconnect(), asked.keepSessions());
   }
 
   private static Choice choice(Exchange exchange) {

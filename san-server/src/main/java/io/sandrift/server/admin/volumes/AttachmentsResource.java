@@ -21,6 +21,7 @@ import io.sandrift.server.iscsi.access.AttachmentConflict;
 import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentRequest;
 import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
@@ -136,7 +137,7 @@ public final class AttachmentsResource implements AdminResource {
 
   private void attach(Exchange exchange) {
     Volume volume = volumes.apply(exchange);
-    RequestBody body = exchange.body("exclusive", "readOnly", "secret");
+    AttachmentRequest body = exchange.body(AttachmentRequest.class);
     if (lists.of(volume.id()).attachments().ofHost(host(exchange)).isEmpty()) {
       requireAttachable.accept(volume);
     }
@@ -145,11 +146,11 @@ public final class AttachmentsResource implements AdminResource {
       Attachment wanted =
           Attachment.create(
               host(exchange),
-              body.bool("exclusive", true),
-              body.bool("readOnly", false),
+              body.exclusive(),
+              body.readOnly(),
               clock.instant().truncatedTo(ChronoUnit.MILLIS));
       if (exchange.caller().isHost()) {
-        String secret = body.text("secret");
+        String secret = RequestBody.required(body.secret(), "secret");
         tokens
             .heldBy(exchange, volume)
             .ifPresentOrElse(
@@ -158,7 +159,7 @@ public final class AttachmentsResource implements AdminResource {
                     tokens.spend(
                         exchange, volume, wanted, () -> attach(exchange, volume, wanted, secret)));
       } else {
-        attach(exchange, volume, wanted, body.has("secret") ? body.text("secret") : null);
+        attach(exchange, volume, wanted, body.secret());
       }
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));

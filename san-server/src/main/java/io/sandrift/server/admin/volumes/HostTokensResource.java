@@ -6,13 +6,13 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.ValidTokens;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
+import io.sandrift.volume.api.access.HostTokenRequest;
 import io.sandrift.volume.api.access.HostTokenView;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
@@ -42,7 +42,7 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
 
   private static final int FORMAT = 1;
   private static final int MAX_TOKENS = 1000;
-  private static final Duration DEFAULT_LIFETIME = Duration.ofHours(1);
+
   private static final Duration MAX_LIFETIME = Duration.ofDays(7);
 
   /**
@@ -120,8 +120,8 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
   private void create(Exchange exchange) throws IOException {
     coordination.require();
     Volume volume = VolumesResource.find(exchange, catalog);
-    RequestBody body = exchange.body("exclusive", "readOnly", "expiresInSeconds");
-    long seconds = body.integer("expiresInSeconds", DEFAULT_LIFETIME.toSeconds());
+    HostTokenRequest body = exchange.body(HostTokenRequest.class);
+    long seconds = body.expiresInSeconds();
     if (seconds < 1 || seconds > MAX_LIFETIME.toSeconds()) {
       throw new Problem(422, "a host's token lasts from 1 s to " + MAX_LIFETIME.toDays() + " days");
     }
@@ -142,8 +142,8 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
     Grant grant =
         new Grant(
             volume.id().toString(),
-            body.bool("exclusive", true),
-            body.bool("readOnly", false),
+            body.exclusive(),
+            body.readOnly(),
             exchange.caller().name(),
             now.plusMillis(999).truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds),
             exchange.issuer());

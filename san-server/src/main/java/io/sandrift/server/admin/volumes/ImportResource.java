@@ -5,7 +5,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -13,6 +12,8 @@ import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.api.volumes.ImportInitiatorRequest;
+import io.sandrift.volume.api.volumes.ImportRequest;
 import io.sandrift.volume.api.volumes.ImportView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -125,9 +126,9 @@ public final class ImportResource implements AdminResource {
 
   private void begin(Exchange exchange) {
     Volume volume = volume(exchange);
-    RequestBody body = exchange.body("source", "initiator", "damaged");
-    String source = body.text("source");
-    String initiator = initiator(body);
+    ImportRequest body = exchange.body(ImportRequest.class);
+    String source = body.source();
+    String initiator = initiator(body.initiator());
     Optional<ImportMark> before = marks.read(volume.id());
     requireOverwritable(volume, before);
     volume.requireUnprotected("overwritten");
@@ -159,7 +160,7 @@ public final class ImportResource implements AdminResource {
           now -> now.filter(its -> its.id().equals(mark.id())).isPresent() ? before : now);
       throw e;
     }
-    if (body.bool("damaged", false)) {
+    if (body.damaged()) {
       lineages.setDamaged(volume, true);
     }
     exchange.answer(view(mark));
@@ -193,7 +194,7 @@ public final class ImportResource implements AdminResource {
 
   private void admit(Exchange exchange) {
     Volume volume = volume(exchange);
-    String initiator = initiator(exchange.body("initiator"));
+    String initiator = initiator(exchange.body(ImportInitiatorRequest.class).initiator());
     exchange.answer(
         marks
             .update(
@@ -233,9 +234,8 @@ public final class ImportResource implements AdminResource {
     MarkRules.require(volume.name(), mark, MarkRules.Action.OVERWRITE);
   }
 
-  private static String initiator(RequestBody body) {
-    return Problem.checked(
-        422, () -> IscsiName.normalised(new IscsiName(body.text("initiator")).value()));
+  private static String initiator(String name) {
+    return Problem.checked(422, () -> IscsiName.normalised(new IscsiName(name).value()));
   }
 
   private Volume volume(Exchange exchange) {

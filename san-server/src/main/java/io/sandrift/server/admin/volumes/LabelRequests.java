@@ -3,7 +3,7 @@ package io.sandrift.server.admin.volumes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.volume.api.LabelsRequest;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Labels;
 
@@ -32,8 +32,8 @@ public final class LabelRequests {
    *
    * @throws Problem 422
    */
-  public static Labels given(RequestBody body) {
-    return Problem.checked(422, () -> Labels.of(body.raw(Labels.FIELD)));
+  public static Labels given(JsonNode labels) {
+    return Problem.checked(422, () -> Labels.of(labels));
   }
 
   /**
@@ -42,10 +42,10 @@ public final class LabelRequests {
    * @throws Problem 422
    */
   public static JsonNode changes(Exchange exchange) {
-    RequestBody body = exchange.body(Labels.FIELD);
-    if (!body.has(Labels.FIELD)) {
+    JsonNode labels = exchange.body(LabelsRequest.class).labels();
+    if (labels.isMissingNode() || labels.isNull()) {
       throw new Problem(422, "say what to change: labels");
     }
-    return body.raw(Labels.FIELD);
+    return labels;
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -11,8 +10,11 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.GatheredReplies;
 import io.sandrift.server.iscsi.qos.ClassLimits;
+import io.sandrift.volume.api.PropertyValues;
+import io.sandrift.volume.api.RequestField;
 import io.sandrift.volume.api.volumes.ClassLimitsList;
 import io.sandrift.volume.api.volumes.ClassLimitsView;
+import io.sandrift.volume.api.volumes.LimitsRequest;
 import io.sandrift.volume.api.volumes.LimitsView;
 import io.sandrift.volume.api.volumes.VolumeLimitsView;
 import io.sandrift.volume.catalog.Limits;
@@ -20,7 +22,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.catalog.VolumeProperty;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -134,12 +135,11 @@ public final class LimitsResource implements AdminResource {
   }
 
   private static ObjectNode changes(Exchange exchange) {
-    String[] fields =
-        VolumeProperties.LIMITS.stream().map(VolumeProperty::field).toArray(String[]::new);
-    JsonNode body = exchange.body(fields).object();
-    if (body.isEmpty()) {
-      throw new Problem(422, "say what to change: " + String.join(", ", fields));
+    PropertyValues limits = exchange.body(LimitsRequest.class).properties();
+    if (limits.isEmpty()) {
+      throw new Problem(
+          422, "say what to change: " + String.join(", ", RequestField.names(LimitsRequest.class)));
     }
-    return (ObjectNode) body;
+    return limits.json();
   }
 }

@@ -11,6 +11,7 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
+import io.sandrift.volume.api.volumes.VolumeRecoveryRequest;
 import io.sandrift.volume.api.volumes.VolumeRecoveryView;
 import io.sandrift.volume.cache.CatalogCache;
 import io.sandrift.volume.catalog.Volume;
@@ -90,17 +91,17 @@ public final class RecoveryResource implements AdminResource {
 
   private void recover(Exchange exchange) {
     coordination.require();
-    RequestBody body = exchange.body("from", "isOff", "acceptLoss", "fingerprint");
+    VolumeRecoveryRequest body = exchange.body(VolumeRecoveryRequest.class);
     Volume volume = VolumesResource.find(exchange, catalog);
-    if (!body.bool("acceptLoss", false)) {
+    if (!body.acceptLoss()) {
       throw new Problem(422, "a recovery loses data: GET shows which; then send acceptLoss: true");
     }
-    ForcedRecovery recovery = plan(volume, RequestBody.serverId(body.text("from")));
-    Optional<String> obstacle = obstacle(recovery, body.texts("isOff"));
+    ForcedRecovery recovery = plan(volume, RequestBody.serverId(body.from()));
+    Optional<String> obstacle = obstacle(recovery, body.isOff());
     if (obstacle.isPresent()) {
       throw refused(obstacle.get());
     }
-    if (body.has("fingerprint") && !body.text("fingerprint").equals(recovery.fingerprint())) {
+    if (body.fingerprint() != null && !body.fingerprint().equals(recovery.fingerprint())) {
       throw changed();
     }
     write(volume, recovery);

@@ -4,7 +4,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.NamedLineage;
@@ -12,6 +11,7 @@ import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.volume.api.volumes.PurgeView;
+import io.sandrift.volume.api.volumes.TrashRestoreRequest;
 import io.sandrift.volume.api.volumes.TrashView;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.Volume;
@@ -103,10 +103,10 @@ public final class TrashResource implements AdminResource {
   }
 
   private void restore(Exchange exchange) {
-    RequestBody body = exchange.body("as");
+    TrashRestoreRequest body = exchange.body(TrashRestoreRequest.class);
     Volume volume = find(exchange).get(0);
     VolumeName name =
-        body.has("as") ? VolumesResource.newName(body.text("as")) : volume.deletion().name();
+        body.as() != null ? VolumesResource.newName(body.as()) : volume.deletion().name();
     VolumeDeletions.dropAttachments(access, volume);
     Volume restored = transitions.restore(volume, name);
     exchange.context().header("Location", "/v1/volumes/" + name);

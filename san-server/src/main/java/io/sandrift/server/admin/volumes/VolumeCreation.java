@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.volume.api.volumes.VolumeRequest;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.CompanionZnodes;
@@ -25,6 +25,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.NewClone;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -89,14 +90,14 @@ public final class VolumeCreation {
    *
    * @throws Problem 403, 404, 409 or 422
    */
-  VolumeCatalog.Creation create(RequestBody body, Caller caller) {
-    if (!body.has("from")) {
-      if (body.bool("independent", false)) {
+  VolumeCatalog.Creation create(VolumeRequest body, Caller caller) {
+    if (body.from() == null) {
+      if (body.independent()) {
         throw new Problem(422, "only a clone can be independent; say of what with the field from");
       }
       return empty(body, caller);
     }
-    Optional<Volume> found = catalog.find(VolumesResource.newName(body.text("name")));
+    Optional<Volume> found = catalog.find(VolumesResource.newName(body.name()));
     return found.isPresent() ? repeated(found.get(), body) : cloned(body, caller);
   }
 
@@ -110,7 +111,7 @@ public final class VolumeCreation {
     return spec;
   }
 
-  private VolumeCatalog.Creation empty(RequestBody body, Caller caller) {
+  private VolumeCatalog.Creation empty(VolumeRequest body, Caller caller) {
     VolumeSpec spec =
         spec(
             body,
@@ -122,10 +123,9 @@ public final class VolumeCreation {
                 .put(
                     "partitions",
                     FixedProperties.partitionsFor(
-                        body.object().path("sizeBytes").asLong(),
+                        body.properties().get(VolumeProperties.SIZE).asLong(),
                         FixedProperties.USUAL_PARTITION_BYTES)));
-    Optional<Boolean> isOpen =
-        body.has("open") ? Optional.of(body.bool("open", false)) : Optional.empty();
+    Optional<Boolean> isOpen = Optional.ofNullable(body.open());
     VolumeCatalog.Creation creation =
         existing(spec)
             .orElseGet(
@@ -136,13 +136,13 @@ public final class VolumeCreation {
                         isOpen,
                         list ->
                             catalog.create(
-                                admission.admit(admitDiskClass(spec), body.object()), list)));
-    requireSame(spec.name(), VolumeProperties.difference(creation.volume().spec(), body.object()));
+                                admission.admit(admitDiskClass(spec), body.spec()), list)));
+    requireSame(spec.name(), VolumeProperties.difference(creation.volume().spec(), body.spec()));
     return creation;
   }
 
-  private VolumeCatalog.Creation cloned(RequestBody body, Caller caller) {
-    Source from = source(body.text("from"), body.bool("acceptLoss", false));
+  private VolumeCatalog.Creation cloned(VolumeRequest body, Caller caller) {
+    Source from = source(Objects.requireNonNull(body.from()), body.acceptLoss());
     VolumeSpec parent = from.volume().spec();
     VolumeSpec spec =
         spec(
@@ -153,8 +153,8 @@ public final class VolumeCreation {
                     CacheMode.FIELD,
                     defaults.cacheMode().ofClone(CacheMode.of(parent.live())).word())
                 .without(Labels.FIELD));
-    boolean isIndependent = body.bool("independent", false);
-    if (isIndependent && !body.has("partitions")) {
+    boolean isIndependent = body.independent();
+    if (isIndependent && !body.properties().has(VolumeProperties.PARTITIONS)) {
       spec = spec.withDefaultPartitionsAtLeast();
     }
     VolumeSpec admitted =
@@ -173,8 +173,8 @@ public final class VolumeCreation {
     return creation.created() ? creation : repeated(creation.volume(), body);
   }
 
-  private static VolumeSpec admitLinked(VolumeSpec parent, VolumeSpec spec, RequestBody body) {
-    ObjectNode asked = body.object().deepCopy();
+  private static VolumeSpec admitLinked(VolumeSpec parent, VolumeSpec spec, VolumeRequest body) {
+    ObjectNode asked = body.spec();
     String foreign = difference(parent, asked.retain(VolumeProperties.OF_LINEAGE));
     if (!foreign.isEmpty()) {
       throw new Problem(
@@ -185,7 +185,7 @@ public final class VolumeCreation {
     return spec;
   }
 
-  private VolumeSpec admitCopy(Source from, VolumeSpec spec, RequestBody body) {
+  private VolumeSpec admitCopy(Source from, VolumeSpec spec, VolumeRequest body) {
     int blockBytes = from.volume().fixed().blockBytes();
     if (spec.live().sizeBytes() < from.sizeBytes() || spec.fixed().blockBytes() != blockBytes) {
       throw new Problem(
@@ -193,7 +193,7 @@ public final class VolumeCreation {
           "a clone of '%s' needs %s or more, in blocks of %d bytes"
               .formatted(from.volume().name(), new ByteSize(from.sizeBytes()), blockBytes));
     }
-    return admission.admit(admitDiskClass(spec), body.object());
+    return admission.admit(admitDiskClass(spec), body.spec());
   }
 
   private Source source(String from, boolean acceptsLoss) {
@@ -205,15 +205,15 @@ public final class VolumeCreation {
   }
 
   /** Accepts an existing volume if the same request made it, even if its origin is deleted now. */
-  private VolumeCatalog.Creation repeated(Volume found, RequestBody body) {
-    String from = body.text("from");
-    if (found.isClone() && body.bool("independent", false)) {
+  private VolumeCatalog.Creation repeated(Volume found, VolumeRequest body) {
+    String from = Objects.requireNonNull(body.from());
+    if (found.isClone() && body.independent()) {
       requireSame(found.name(), "it shares its origin's data");
     }
     requireSame(
         found.name(),
         isMadeFrom(found, from)
-            ? difference(found.spec(), body.object().deepCopy())
+            ? difference(found.spec(), body.spec())
             : "it is no clone of " + from);
     return new VolumeCatalog.Creation(found, false);
   }
@@ -224,8 +224,8 @@ public final class VolumeCreation {
    *
    * @return empty to leave it to the setting, as for any new volume
    */
-  private Optional<Boolean> openness(Source from, RequestBody body, Caller caller) {
-    boolean isOpen = body.bool("open", false);
+  private Optional<Boolean> openness(Source from, VolumeRequest body, Caller caller) {
+    boolean isOpen = Boolean.TRUE.equals(body.open());
     boolean isGuarded = access.of(from.volume().id()).isGuarded();
     if (isOpen && isGuarded && !caller.role().covers(Role.ADMIN)) {
       throw new Problem(
@@ -233,7 +233,7 @@ public final class VolumeCreation {
           "volume '%s' isn't open to everybody, so only an admin may open a clone of it; leave out --open"
               .formatted(from.volume().name()));
     }
-    return isGuarded || body.has("open") ? Optional.of(isOpen) : Optional.empty();
+    return isGuarded || body.open() != null ? Optional.of(isOpen) : Optional.empty();
   }
 
   /** A clone has data from its first moment on, so its access list is made with it. */
@@ -290,12 +290,11 @@ public final class VolumeCreation {
     }
   }
 
-  private static VolumeSpec spec(RequestBody body, ObjectNode unlessSaid) {
+  private static VolumeSpec spec(VolumeRequest body, ObjectNode unlessSaid) {
     return Problem.checked(
         422,
         () ->
             VolumeProperties.read(
-                VolumesResource.newName(body.text("name")),
-                unlessSaid.setAll((ObjectNode) body.object())));
+                VolumesResource.newName(body.name()), unlessSaid.setAll(body.spec())));
   }
 }

@@ -8,6 +8,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.sessions.Detachments;
+import io.sandrift.volume.api.volumes.RenameRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -61,7 +62,7 @@ public final class VolumeStatusResource implements AdminResource {
 
   private void rename(Exchange exchange) {
     coordination.require();
-    VolumeName name = VolumesResource.newName(exchange.body("name").text("name"));
+    VolumeName name = VolumesResource.newName(exchange.body(RenameRequest.class).name());
     Volume before = VolumesResource.find(exchange, catalog);
     requireManageable.accept(before);
     // A platform would ask for its fence under the old name, and take the 404 for success.

@@ -3,12 +3,12 @@ package io.sandrift.server.admin.volumes;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.api.PropertyValues;
 import io.sandrift.volume.api.volumes.PropertiesView;
 import io.sandrift.volume.api.volumes.VolumeList;
 import io.sandrift.volume.api.volumes.VolumeView;
@@ -16,6 +16,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.listing.Slice;
 import io.sandrift.volume.redundancy.Redundancy;
 import java.time.Duration;
@@ -128,16 +129,16 @@ public final class VolumeViews {
   }
 
   /** The view that answers a creation or a change, with the warnings that the request deserves. */
-  VolumeView viewWithWarnings(Volume volume, RequestBody asked, boolean provisionsMore) {
+  VolumeView viewWithWarnings(Volume volume, PropertyValues asked, boolean provisionsMore) {
     List<String> all = new ArrayList<>(provisionsMore ? warnings.apply(volume) : List.of());
-    if (asked.has(CompressionMode.FIELD)
+    if (asked.has(VolumeProperties.COMPRESSION)
         && CompressionMode.of(volume.live()) != CompressionMode.OFF
         && volume.fixed().stripeUnitBytes() > CompressionMode.MAX_STRIPE_UNIT_BYTES) {
       all.add(
           "volume '%s' won't be compressed, since its stripe units are larger than %s"
               .formatted(volume.name(), new ByteSize(CompressionMode.MAX_STRIPE_UNIT_BYTES)));
     }
-    if (asked.has("serviceClass")) {
+    if (asked.has(VolumeProperties.SERVICE_CLASS)) {
       classes.warningFor(volume).ifPresent(all::add);
     }
     return view(volume, all);

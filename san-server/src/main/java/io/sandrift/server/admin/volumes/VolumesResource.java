@@ -8,12 +8,17 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.NamedLineage;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.LabelsRequest;
+import io.sandrift.volume.api.PropertyValues;
+import io.sandrift.volume.api.RequestField;
+import io.sandrift.volume.api.volumes.ResizeRequest;
+import io.sandrift.volume.api.volumes.VolumeChangeRequest;
+import io.sandrift.volume.api.volumes.VolumeRequest;
 import io.sandrift.volume.catalog.CompressionMode;
-import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LiveProperties;
 import io.sandrift.volume.catalog.RequestedCopies;
 import io.sandrift.volume.catalog.Volume;
@@ -25,8 +30,8 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Serves {@code /v1/volumes}: creates, lists, shows, changes and deletes volumes. */
 public final class VolumesResource implements AdminResource {
@@ -64,27 +69,30 @@ public final class VolumesResource implements AdminResource {
 
   @Override
   public void routes(AdminRoutes routes) {
-    String[] live =
-        Stream.concat(fields(VolumeProperties.CHANGEABLE), Stream.of(Labels.FIELD))
-            .toArray(String[]::new);
+
     routes
         .link("volumes", "/v1/volumes")
         .get("/v1/volumes", Role.VIEWER.orPrefix(), this::list)
         .post("/v1/volumes", Role.OPERATOR.orPrefix(), this::create)
         .get("/v1/volumes/{name}", Role.VIEWER.orPrefix(), this::show)
-        .patch("/v1/volumes/{name}", Role.OPERATOR.orPrefix(), exchange -> change(exchange, live))
-        .put(
-            "/v1/volumes/{name}/properties",
-            Role.OPERATOR.orPrefix(),
-            exchange -> change(exchange, live))
+        .patch("/v1/volumes/{name}", Role.OPERATOR.orPrefix(), this::change)
+        .put("/v1/volumes/{name}/properties", Role.OPERATOR.orPrefix(), this::change)
         .put(
             "/v1/volumes/{name}/size",
             Role.OPERATOR.orPrefix(),
-            exchange -> change(exchange, "sizeBytes"))
+            exchange ->
+                change(
+                    exchange,
+                    ResizeRequest.class,
+                    body -> VolumeChangeRequest.of(body.properties())))
         .put(
             "/v1/volumes/{name}/labels",
             Role.OPERATOR.orPrefix(),
-            exchange -> change(exchange, Labels.FIELD))
+            exchange ->
+                change(
+                    exchange,
+                    LabelsRequest.class,
+                    body -> new VolumeChangeRequest(PropertyValues.NONE, body.labels())))
         .delete("/v1/volumes/{name}", Role.ADMIN.orPrefix(), this::delete);
   }
 
@@ -125,19 +133,14 @@ public final class VolumesResource implements AdminResource {
 
   private void create(Exchange exchange) {
     coordination.require();
-    RequestBody body =
-        exchange.body(
-            Stream.concat(
-                    Stream.of("name", "open", "from", "independent", "acceptLoss", Labels.FIELD),
-                    fields(VolumeProperties.ALL))
-                .toArray(String[]::new));
+    VolumeRequest body = exchange.body(VolumeRequest.class);
     VolumeCatalog.Creation creation = creations.create(body, exchange.caller());
     Volume volume = creation.volume();
     views.settle(volume);
     if (volume.isBeingCopied()) {
       exchange.accepted(
           Clones.operationOf(volume),
-          views.viewWithWarnings(volume, body, /* provisionsMore= */ true));
+          views.viewWithWarnings(volume, body.properties(), /* provisionsMore= */ true));
       return;
     }
     if (creation.created()
@@ -149,7 +152,7 @@ public final class VolumesResource implements AdminResource {
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
     exchange.answer(
         creation.created() ? 201 : 200,
-        views.viewWithWarnings(volume, body, /* provisionsMore= */ true));
+        views.viewWithWarnings(volume, body.properties(), /* provisionsMore= */ true));
   }
 
   private void show(Exchange exchange) {
@@ -157,23 +160,26 @@ public final class VolumesResource implements AdminResource {
     exchange.answer(views.viewWithPlaces(find(exchange, catalog)));
   }
 
-  /**
-   * Changes some of these properties.
-   *
-   * @param fields those that the route takes
-   */
-  private void change(Exchange exchange, String... fields) {
+  private void change(Exchange exchange) {
+    change(exchange, VolumeChangeRequest.class, body -> body);
+  }
+
+  /** Changes the properties that a route's request may have. */
+  private <T extends ApiRequest> void change(
+      Exchange exchange, Class<T> type, Function<T, VolumeChangeRequest> meaning) {
     coordination.require();
     VolumeName name = name(exchange);
-    RequestBody body = exchange.body(fields);
-    if (Stream.of(fields).noneMatch(body::has)) {
-      throw new Problem(422, "say what to change: " + String.join(", ", fields));
+    VolumeChangeRequest body = meaning.apply(exchange.body(type));
+    if (body.json().valueStream().allMatch(JsonNode::isNull)) {
+      throw new Problem(422, "say what to change: " + String.join(", ", RequestField.names(type)));
     }
-    boolean provisionsMore = body.has("sizeBytes") || body.has("replicas");
+    boolean provisionsMore =
+        body.properties().has(VolumeProperties.SIZE)
+            || body.properties().has(VolumeProperties.REPLICAS);
     Volume volume;
     try {
       Volume before = find(exchange, catalog);
-      JsonNode changes = withMinInSync(before, body.object());
+      JsonNode changes = withMinInSync(before, body);
       Volume after = before.changed(changes);
       admitChange(exchange.caller(), before, after);
       Supplier<Volume> change =
@@ -184,19 +190,19 @@ public final class VolumesResource implements AdminResource {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
     views.settle(volume);
-    exchange.answer(views.viewWithWarnings(volume, body, provisionsMore));
+    exchange.answer(views.viewWithWarnings(volume, body.properties(), provisionsMore));
   }
 
   /**
    * More replicas raise a default min-in-sync at once if enough copies are in sync. Otherwise
    * writes would wait, so the {@link CopyRaiser} does it later.
    */
-  private JsonNode withMinInSync(Volume before, JsonNode asked) {
-    if (!asked.has("replicas")) {
-      return asked;
+  private JsonNode withMinInSync(Volume before, VolumeChangeRequest body) {
+    ObjectNode changes = body.json();
+    if (!body.properties().has(VolumeProperties.REPLICAS)) {
+      return changes;
     }
-    VolumeSpec after = before.changed(asked).spec();
-    ObjectNode changes = asked.deepCopy();
+    VolumeSpec after = before.changed(changes).spec();
     after
         .requested()
         .nextStep(after.live(), after.live().replicas(), () -> views.copiesInSync(before))
@@ -266,10 +272,6 @@ public final class VolumesResource implements AdminResource {
         JsonNodeFactory.instance.objectNode());
 
     exchange.done();
-  }
-
-  private static Stream<String> fields(List<VolumeProperty> properties) {
-    return properties.stream().map(VolumeProperty::field);
   }
 
   /**

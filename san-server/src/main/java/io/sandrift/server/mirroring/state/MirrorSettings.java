@@ -11,8 +11,6 @@ import java.time.Duration;
  */
 public record MirrorSettings(long intervalSeconds, String label) {
 
-  public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
-
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(10);
   private static final Duration MAX_INTERVAL = Duration.ofDays(1);
   private static final int MAX_LABEL_LENGTH = 1024;

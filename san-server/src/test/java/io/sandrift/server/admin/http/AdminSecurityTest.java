@@ -10,6 +10,7 @@ import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.net.Trace;
+import io.sandrift.volume.api.ApiRequest;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,9 +77,7 @@ class AdminSecurityTest {
     }
 
     private void poke(Exchange exchange) {
-      if (exchange.bytes().length > 0) {
-        exchange.body("why", "secret");
-      }
+      exchange.optionalBody(Poke.class);
       pokes.incrementAndGet();
       exchange.answer(count());
     }
@@ -586,4 +586,6 @@ class AdminSecurityTest {
   }
 
   record Count(int pokes) {}
+
+  public record Poke(@Nullable String why, @Nullable String secret) implements ApiRequest {}
 }

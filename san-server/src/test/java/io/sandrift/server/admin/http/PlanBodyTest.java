@@ -14,7 +14,6 @@ import io.sandrift.volume.repartition.PlanJson;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +49,7 @@ class PlanBodyTest {
   void planAndOtherFieldsAreRead() {
     PlanBody body = read("{\"bytesPerSecond\": 9, \"plan\": " + PlanJson.encode(PLAN) + "}");
     assertThat(body.plan()).isEqualTo(PLAN);
-    assertThat(body.rest().amount("bytesPerSecond")).isEqualTo(9);
+    assertThat(body.rest().bytesPerSecond()).isEqualTo(9);
   }
 
   @Test
@@ -64,7 +63,7 @@ class PlanBodyTest {
   void bodyWithoutAPlanKeepsItsOtherFields() {
     PlanBody body = read("{\"plan\": null, \"add\": [\"a\"]}");
     assertThat(body.plan()).isNull();
-    assertThat(body.rest().texts("add")).containsExactly("a");
+    assertThat(body.rest().goal().add()).containsExactly("a");
   }
 
   @ParameterizedTest
@@ -116,9 +115,6 @@ class PlanBodyTest {
   }
 
   private static PlanBody read(String body) {
-    return PlanBody.read(
-        new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)),
-        MOST,
-        Set.of("plan", "bytesPerSecond", "add"));
+    return PlanBody.read(new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)), MOST);
   }
 }

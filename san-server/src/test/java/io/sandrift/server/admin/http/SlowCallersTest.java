@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.server.admin.http.connection.RequestLimits;
+import io.sandrift.volume.api.ApiRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,10 +48,7 @@ class SlowCallersTest {
           .page("/wait", Role.ANYONE, exchange -> awaitRelease())
           .page("/health/ready", Role.ANYONE, exchange -> awaitRelease())
           .page("/quick", Role.ANYONE, exchange -> exchange.answer(new Empty()))
-          .post(
-              "/poke",
-              Role.OPERATOR,
-              exchange -> exchange.answer(new Poke(exchange.body("a").raw("a"))));
+          .post("/poke", Role.OPERATOR, exchange -> exchange.answer(exchange.body(Poke.class)));
     }
   }
 
@@ -243,5 +241,5 @@ class SlowCallersTest {
 
   record Empty() {}
 
-  record Poke(JsonNode a) {}
+  public record Poke(JsonNode a) implements ApiRequest {}
 }

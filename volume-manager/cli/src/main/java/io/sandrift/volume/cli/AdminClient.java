@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.ProblemView;
 import io.sandrift.volume.files.LocalToken;
 import io.sandrift.volume.text.ControlCharacters;
@@ -233,11 +234,11 @@ public final class AdminClient {
     return exchange("GET", path, null).bytes();
   }
 
-  public JsonNode post(String path, JsonNode body) {
+  public JsonNode post(String path, ApiRequest body) {
     return exchange("POST", path, body).body();
   }
 
-  public <T extends Record> Answer<T> post(String path, JsonNode body, Class<T> type) {
+  public <T extends Record> Answer<T> post(String path, ApiRequest body, Class<T> type) {
     return Answer.of(post(path, body), type);
   }
 
@@ -246,7 +247,7 @@ public final class AdminClient {
    *
    * @return the path of the operation to watch
    */
-  public String begin(String path, JsonNode body) {
+  public String begin(String path, ApiRequest body) {
     String operation = exchange("POST", path, body).location();
     if (operation == null) {
       throw new CommandFailure(ExitCode.FAILURE, server + " names no operation");
@@ -254,11 +255,11 @@ public final class AdminClient {
     return operation;
   }
 
-  public JsonNode put(String path, JsonNode body) {
+  public JsonNode put(String path, ApiRequest body) {
     return exchange("PUT", path, body).body();
   }
 
-  public <T extends Record> Answer<T> put(String path, JsonNode body, Class<T> type) {
+  public <T extends Record> Answer<T> put(String path, ApiRequest body, Class<T> type) {
     return Answer.of(put(path, body), type);
   }
 
@@ -266,7 +267,7 @@ public final class AdminClient {
    * Sends a PUT at most once, unlike {@link #put}, which Java silently repeats after a broken
    * connection. In this mode, Java drops the response's body if the status is 401.
    */
-  public <T extends Record> Answer<T> putOnce(String path, JsonNode body, Class<T> type) {
+  public <T extends Record> Answer<T> putOnce(String path, ApiRequest body, Class<T> type) {
     return Answer.of(exchange("PUT", path, body, true).body(), type);
   }
 
@@ -285,7 +286,7 @@ public final class AdminClient {
    */
   private record Response(JsonNode body, byte[] bytes, @Nullable String location) {}
 
-  private Response exchange(String method, String path, @Nullable JsonNode body) {
+  private Response exchange(String method, String path, @Nullable ApiRequest body) {
     return exchange(method, path, body, false);
   }
 
@@ -295,7 +296,7 @@ public final class AdminClient {
    * it.
    */
   private HttpURLConnection send(
-      String method, String path, @Nullable JsonNode body, boolean isOnce) throws IOException {
+      String method, String path, @Nullable ApiRequest body, boolean isOnce) throws IOException {
     boolean isLocal = isLoopback(server.getHost());
     if (token != null && !isLocal && !hasAnswered) {
       requireNoTlsExpected();
@@ -350,13 +351,13 @@ public final class AdminClient {
   }
 
   private static void transmit(
-      HttpURLConnection connection, String method, @Nullable JsonNode body, boolean isOnce)
+      HttpURLConnection connection, String method, @Nullable ApiRequest body, boolean isOnce)
       throws IOException {
     connection.setRequestMethod(method);
     if (body != null) {
       connection.setRequestProperty("Content-Type", "application/json");
       connection.setDoOutput(true);
-      byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
+      byte[] bytes = body.json().toString().getBytes(StandardCharsets.UTF_8);
       if (isOnce) {
         connection.setFixedLengthStreamingMode(bytes.length);
       }
@@ -366,7 +367,7 @@ public final class AdminClient {
     }
   }
 
-  private Response exchange(String method, String path, @Nullable JsonNode body, boolean isOnce) {
+  private Response exchange(String method, String path, @Nullable ApiRequest body, boolean isOnce) {
     try {
       HttpURLConnection connection = send(method, path, body, isOnce);
       int status = connection.getResponseCode();

@@ -1,6 +1,8 @@
 package io.sandrift.volume.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.text.ControlCharacters;
@@ -49,9 +51,9 @@ public final class LabelArguments {
     return changes;
   }
 
-  /** Adds labels to a request, unless there are none: an older server refuses the field. */
-  public static ObjectNode addTo(ObjectNode request, List<String> arguments) {
-    return arguments.isEmpty() ? request : request.set(Labels.FIELD, changes(arguments));
+  /** As {@link #changes}; a missing node if there are none. */
+  public static JsonNode ifAny(List<String> arguments) {
+    return arguments.isEmpty() ? MissingNode.getInstance() : changes(arguments);
   }
 
   /** The labels of a volume or a snapshot, as in {@code team=web,tier=gold}. */

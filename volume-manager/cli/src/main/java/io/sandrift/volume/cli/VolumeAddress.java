@@ -1,11 +1,14 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.PropertyValues;
+import io.sandrift.volume.api.access.PassRequest;
 import io.sandrift.volume.api.access.PassView;
 import io.sandrift.volume.api.users.CallerView;
+import io.sandrift.volume.api.volumes.VolumeChangeRequest;
+import io.sandrift.volume.api.volumes.VolumeRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +69,7 @@ public final class VolumeAddress {
     if (url != null) {
       return Optional.empty();
     }
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
-    if (!initiator.isEmpty()) {
-      request.put("initiator", initiator);
-    }
+    PassRequest request = new PassRequest(initiator);
     try {
       PassView pass = server().post(name.path() + "/access/pass", request, PassView.class).value();
       return Optional.of(new Pass(pass.initiator(), pass.user(), pass.secret()));
@@ -148,18 +148,16 @@ public final class VolumeAddress {
     server()
         .post(
             ApiPaths.VOLUMES,
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("name", name().value())
-                .put("sizeBytes", sizeBytes)
-                .put("blockBytes", blockBytes));
+            VolumeRequest.of(
+                name().value(),
+                PropertyValues.NONE
+                    .with(VolumeProperties.SIZE, sizeBytes)
+                    .with(VolumeProperties.BLOCK_SIZE, blockBytes)));
   }
 
   public void grow(long sizeBytes) {
     server()
-        .put(
-            name.path() + "/properties",
-            JsonNodeFactory.instance.objectNode().put("sizeBytes", sizeBytes));
+        .put(name.path() + "/properties", VolumeChangeRequest.of(VolumeProperties.SIZE, sizeBytes));
   }
 
   public VolumeSnapshots snapshots() {

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.ImportInitiatorRequest;
+import io.sandrift.volume.api.volumes.ImportRequest;
 import io.sandrift.volume.api.volumes.ImportView;
 import io.sandrift.volume.catalog.VolumeName;
 import java.util.Objects;
@@ -57,23 +57,13 @@ public final class VolumeImports {
    * @return the mark's id
    */
   public String begin(String source, String initiator, boolean isDamaged) {
-    ObjectNode request =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("source", shortened(source))
-            .put("initiator", initiator);
-    if (isDamaged) {
-      request.put("damaged", true);
-    }
+    ImportRequest request = new ImportRequest(shortened(source), initiator, isDamaged);
     return Objects.requireNonNull(server.get().put(path, request, ImportView.class).value().id());
   }
 
   /** Lets another initiator log in under the existing mark. */
   public void admit(String initiator) {
-    server
-        .get()
-        .put(
-            path + "/initiator", JsonNodeFactory.instance.objectNode().put("initiator", initiator));
+    server.get().put(path + "/initiator", new ImportInitiatorRequest(initiator));
   }
 
   /**

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.snapshots.ChangeList;
 import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotRequest;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
@@ -72,9 +73,8 @@ public final class VolumeSnapshots {
   }
 
   public void take(SnapshotName name) {
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
-    request.putArray("names").add(name.toString());
-    server.post(SNAPSHOTS, request);
+    server.post(
+        SNAPSHOTS, new SnapshotRequest(List.of(name.toString()), MissingNode.getInstance()));
   }
 
   public void delete(SnapshotName name) {
@@ -82,7 +82,7 @@ public final class VolumeSnapshots {
   }
 
   public void publish(SnapshotName name) {
-    server.put(path(name) + "/target", JsonNodeFactory.instance.objectNode());
+    server.put(path(name) + "/target", ApiRequest.EMPTY);
   }
 
   public Snapshot unpublish(SnapshotName name) {

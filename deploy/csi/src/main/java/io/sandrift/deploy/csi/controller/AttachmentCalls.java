@@ -1,6 +1,5 @@
 package io.sandrift.deploy.csi.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.CsiException;
@@ -8,9 +7,9 @@ import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.linux.Login;
-import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.api.access.AttachmentList;
+import io.sandrift.volume.api.access.AttachmentRequest;
 import io.sandrift.volume.api.access.AttachmentView;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -49,12 +48,11 @@ public final class AttachmentCalls {
     if (hasState(volume, host, AttachmentView.State.DETACHING)) {
       fence(volume, host);
     }
-    ObjectNode body =
-        Json.MAPPER
-            .createObjectNode()
-            .put("exclusive", !use.isShared())
-            .put("readOnly", use.isReadOnly() || request.getReadonly());
-    key.ifPresent(known -> body.put("secret", known.secret(volume, host)));
+    AttachmentRequest body =
+        new AttachmentRequest(
+            !use.isShared(),
+            use.isReadOnly() || request.getReadonly(),
+            key.map(known -> known.secret(volume, host)).orElse(null));
     return Csi.PublishVolumeResponse.newBuilder()
         .putAllPublishContext(
             PublishContext.of(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.PropertyValues;
 import io.sandrift.volume.catalog.VolumeProperty;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class ClassParameters {
    * @param allowed the properties that may be given
    * @throws CsiException if a parameter is unknown, or its value can't be read
    */
-  static ObjectNode properties(Map<String, String> parameters, List<VolumeProperty> allowed) {
+  static PropertyValues properties(Map<String, String> parameters, List<VolumeProperty> allowed) {
     Map<String, VolumeProperty> known = new TreeMap<>();
     allowed.forEach(property -> known.put(property.field(), property));
     known.remove("sizeBytes");
@@ -62,7 +63,7 @@ final class ClassParameters {
             properties.set(name, value(property, text.strip()));
           }
         });
-    return properties;
+    return PropertyValues.of(allowed, properties);
   }
 
   /** The labels that tell an administrator whose volume or snapshot it is. */

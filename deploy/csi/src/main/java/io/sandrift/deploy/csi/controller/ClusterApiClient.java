@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.CsiNames;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.volumes.QuotaView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
@@ -99,19 +100,19 @@ public final class ClusterApiClient {
     return ask(server -> server.list(path, field, type)).value();
   }
 
-  JsonNode post(String path, JsonNode body) {
+  JsonNode post(String path, ApiRequest body) {
     return ask(server -> server.post(path, body));
   }
 
-  <T extends Record> T post(String path, JsonNode body, Class<T> type) {
+  <T extends Record> T post(String path, ApiRequest body, Class<T> type) {
     return ask(server -> server.post(path, body, type)).value();
   }
 
-  JsonNode put(String path, JsonNode body) {
+  JsonNode put(String path, ApiRequest body) {
     return ask(server -> server.put(path, body));
   }
 
-  <T extends Record> T put(String path, JsonNode body, Class<T> type) {
+  <T extends Record> T put(String path, ApiRequest body, Class<T> type) {
     return ask(server -> server.put(path, body, type)).value();
   }
 

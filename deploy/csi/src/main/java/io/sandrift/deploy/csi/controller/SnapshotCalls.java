@@ -1,12 +1,11 @@
 package io.sandrift.deploy.csi.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.IdentityService;
-import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotRequest;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.AdminClient;
 import java.time.Instant;
@@ -125,10 +124,10 @@ final class SnapshotCalls {
     List<Csi.Snapshot> taken = labelled(label, name);
     if (taken.isEmpty()) {
       wanted.forEach(ClusterApiClient::snapshot);
-      ObjectNode body = Json.MAPPER.createObjectNode();
-      wanted.forEach(body.putArray("names")::add);
       cluster.post(
-          "/v1/snapshots", body.set("labels", ClassParameters.labels(parameters).put(label, name)));
+          "/v1/snapshots",
+          new SnapshotRequest(
+              List.copyOf(wanted), ClassParameters.labels(parameters).put(label, name)));
       return wanted.stream().map(this::read).toList();
     }
     if (!ids(taken).equals(wanted)) {

@@ -1,24 +1,25 @@
 package io.sandrift.deploy.csi.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.grpc.Status;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.VolumeUse;
-import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.PropertyValues;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.api.volumes.PropertiesView;
 import io.sandrift.volume.api.volumes.QuotaView;
 import io.sandrift.volume.api.volumes.RelativesView;
+import io.sandrift.volume.api.volumes.VolumeChangeRequest;
 import io.sandrift.volume.api.volumes.VolumeDefaultsView;
 import io.sandrift.volume.api.volumes.VolumeList;
+import io.sandrift.volume.api.volumes.VolumeRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.CacheMode;
-import io.sandrift.volume.catalog.CompressionMode;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
@@ -59,47 +60,59 @@ final class VolumeCalls {
     boolean isXfs =
         uses(request.getVolumeCapabilitiesList()).stream()
             .anyMatch(use -> use.fileSystem().equals("xfs"));
-    ObjectNode body = ClassParameters.properties(request.getParametersMap(), VolumeProperties.ALL);
-    body.setAll(
-        ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE));
-    body.put("name", id)
-        .put("open", false)
-        .set("labels", ClassParameters.labels(request.getParametersMap()));
+    PropertyValues properties =
+        ClassParameters.properties(request.getParametersMap(), VolumeProperties.ALL)
+            .with(
+                ClassParameters.properties(
+                    request.getAttributesMap(), VolumeProperties.CHANGEABLE));
     Csi.VolumeContentSource source = request.getVolumeContentSource();
     String from =
         source.hasSnapshot()
             ? source.getSnapshot().getSnapshotId()
             : source.getVolume().getVolumeId();
     VolumeView existing = ClusterApiClient.ifFound(() -> find(id)).orElse(null);
+    String originName = null;
+    long sizeBytes;
     if (existing == null) {
-      if (!body.has(CacheMode.FIELD)) {
+      if (!properties.has(VolumeProperties.CACHE_MODE)) {
         // Write-back caching is safe, because Linux hosts send flushes.
-        body.put(CacheMode.FIELD, CacheMode.WRITE_BACK.word());
+        properties =
+            properties.with(
+                VolumeProperties.CACHE_MODE, TextNode.valueOf(CacheMode.WRITE_BACK.word()));
       }
       long least = isXfs ? VolumeSizing.MIN_XFS_BYTES : 0;
       if (source.hasSnapshot()) {
         SnapshotView origin = snapshots.find(from);
-        body.put("from", origin.name());
+        originName = origin.name();
         least = origin.sizeBytes();
       } else if (request.hasVolumeContentSource()) {
         VolumeView origin = find(from);
-        body.put("from", origin.name());
+        originName = origin.name();
         least = origin.sizeBytes();
       } else {
         requireFreeSpace();
       }
-      body.put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), least));
+      sizeBytes = VolumeSizing.choose(request.getCapacityRange(), least);
     } else if (VolumeSizing.fits(request.getCapacityRange(), existing.sizeBytes())
         && CsiNames.beforeDeletion(Objects.requireNonNullElse(existing.from(), ""))
             .equals(CsiNames.beforeDeletion(from))) {
       // The server compares the other properties.
-      body.put("sizeBytes", existing.sizeBytes());
+      sizeBytes = existing.sizeBytes();
       if (!from.isEmpty()) {
-        body.put("from", existing.from());
+        originName = existing.from();
       }
     } else {
       throw CsiException.exists("volume '" + id + "' exists with another size or source");
     }
+    VolumeRequest body =
+        new VolumeRequest(
+            id,
+            properties.with(VolumeProperties.SIZE, sizeBytes),
+            ClassParameters.labels(request.getParametersMap()),
+            /* open= */ false,
+            originName,
+            /* independent= */ false,
+            /* acceptLoss= */ false);
     Csi.Volume.Builder volume =
         volume(logWarnings(cluster.post("/v1/volumes", body, VolumeView.class)));
     return Csi.CreateVolumeResponse.newBuilder()
@@ -132,9 +145,8 @@ final class VolumeCalls {
       volume =
           cluster.put(
               path + "/properties",
-              Json.MAPPER
-                  .createObjectNode()
-                  .put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), 0)),
+              VolumeChangeRequest.of(
+                  VolumeProperties.SIZE, VolumeSizing.choose(request.getCapacityRange(), 0)),
               VolumeView.class);
       logWarnings(volume);
     }
@@ -159,7 +171,7 @@ final class VolumeCalls {
   Csi.Empty modify(Csi.ModifyVolumeRequest request) {
     String path = ClusterApiClient.volume(request.getVolumeId());
     VolumeView volume = cluster.get(path, VolumeView.class);
-    ObjectNode changes =
+    PropertyValues changes =
         ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE);
     PropertiesView before = volume.properties();
     RelativesView relatives = volume.family().relatives();
@@ -167,11 +179,11 @@ final class VolumeCalls {
         new ReplicaChange(
             before.replicas(),
             before.minInSync(),
-            changes.path("replicas").asInt(before.replicas()),
-            changes.path("minInSync").asInt(before.minInSync()));
+            changes.get(VolumeProperties.REPLICAS).asInt(before.replicas()),
+            changes.get(VolumeProperties.MIN_IN_SYNC).asInt(before.minInSync()));
     boolean changesShared =
-        differs(changes.path("diskClass"), before.diskClass())
-            || differs(changes.path(CompressionMode.FIELD), before.compression());
+        differs(changes.get(VolumeProperties.DISK_CLASS), before.diskClass())
+            || differs(changes.get(VolumeProperties.COMPRESSION), before.compression());
     // A claim may change only its own volume, not the clones that share its replicas. Only the
     // server knows which volume is the oldest.
     if (relatives != null
@@ -185,7 +197,7 @@ final class VolumeCalls {
               + "; change them all with 'sandrift volume set'");
     }
     if (!changes.isEmpty()) {
-      cluster.put(path + "/properties", changes);
+      cluster.put(path + "/properties", VolumeChangeRequest.of(changes));
     }
     return IdentityService.EMPTY;
   }
@@ -226,12 +238,13 @@ final class VolumeCalls {
   }
 
   Csi.GetCapacityResponse capacity(Csi.GetCapacityRequest request) {
-    JsonNode asked = ClassParameters.properties(request.getParametersMap(), VolumeProperties.ALL);
+    PropertyValues asked =
+        ClassParameters.properties(request.getParametersMap(), VolumeProperties.ALL);
     int replicas =
-        asked.has("replicas")
-            ? asked.path("replicas").asInt()
+        asked.has(VolumeProperties.REPLICAS)
+            ? asked.get(VolumeProperties.REPLICAS).asInt()
             : cluster.get("/v1/volume-defaults", VolumeDefaultsView.class).replicas();
-    String diskClass = asked.path("diskClass").asText().toLowerCase(Locale.ROOT);
+    String diskClass = asked.get(VolumeProperties.DISK_CLASS).asText().toLowerCase(Locale.ROOT);
     QuotaView space =
         cluster.get(diskClass.isEmpty() ? "/v1/quota" : "/v1/quota?classes=true", QuotaView.class);
     Map<String, Long> byClass = space.freeBytesByClass();

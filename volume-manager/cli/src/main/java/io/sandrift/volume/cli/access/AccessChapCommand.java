@@ -1,9 +1,9 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.ChapRequest;
+import io.sandrift.volume.api.access.MutualChapRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -95,17 +96,19 @@ final class AccessChapCommand implements Runnable {
           server.get(AccessCommand.path(volume), AccessView.class),
           "such CHAP user, '" + user + "'");
     } else {
-      ObjectNode body = JsonNodeFactory.instance.objectNode().put("user", user);
-      if (secretFile != null) {
-        body.put("secret", secret(secretFile));
-      }
-      if (!initiators.isEmpty()) {
-        ArrayNode names = body.putArray("initiators");
-        initiators.stream().filter(name -> !name.isEmpty()).forEach(names::add);
-      }
-      access = server.put(path, disconnect.in(body), AccessView.class);
+      access = server.put(path, request(), AccessView.class);
     }
     DisconnectOption.print(shared, access);
+  }
+
+  private ApiRequest request() {
+    String secret = secretFile == null ? null : secret(secretFile);
+    if (mutual) {
+      return new MutualChapRequest(user, Objects.requireNonNull(secret), disconnect.choice());
+    }
+    List<String> names =
+        initiators.isEmpty() ? null : initiators.stream().filter(name -> !name.isEmpty()).toList();
+    return new ChapRequest(user, secret, names, disconnect.choice());
   }
 
   static String secret(Path file) {

@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.OpenRequest;
+import io.sandrift.volume.api.access.Revocation;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ExitCode;
@@ -21,7 +22,7 @@ abstract class AccessOpenCommand implements Runnable {
   static final class Open extends AccessOpenCommand {
     @Override
     Answer<AccessView> change(AdminClient server, String path) {
-      return set(server, path, true);
+      return server.put(path, new OpenRequest(true, Revocation.NONE), AccessView.class);
     }
   }
 
@@ -37,10 +38,7 @@ abstract class AccessOpenCommand implements Runnable {
 
     @Override
     Answer<AccessView> change(AdminClient server, String path) {
-      return server.put(
-          path,
-          disconnect.in(JsonNodeFactory.instance.objectNode().put("open", false)),
-          AccessView.class);
+      return server.put(path, new OpenRequest(false, disconnect.choice()), AccessView.class);
     }
   }
 
@@ -54,10 +52,5 @@ abstract class AccessOpenCommand implements Runnable {
   public void run() {
     Answer<AccessView> access = change(shared.connect(), AccessCommand.path(volume) + "/open");
     DisconnectOption.print(shared, access);
-  }
-
-  static Answer<AccessView> set(AdminClient server, String path, boolean open) {
-    return server.put(
-        path, JsonNodeFactory.instance.objectNode().put("open", open), AccessView.class);
   }
 }

@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.Revocation;
+import io.sandrift.volume.api.access.RuleRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
@@ -28,7 +28,7 @@ abstract class AccessRuleCommand implements Runnable {
   static final class Allow extends AccessRuleCommand {
     @Override
     Answer<AccessView> change(AdminClient server, String path) {
-      return server.put(path, rule(true), AccessView.class);
+      return server.put(path, rule(true, Revocation.NONE), AccessView.class);
     }
 
     @Override
@@ -56,7 +56,7 @@ abstract class AccessRuleCommand implements Runnable {
 
     @Override
     Answer<AccessView> change(AdminClient server, String path) {
-      return server.put(path, disconnect.in(rule(false)), AccessView.class);
+      return server.put(path, rule(false, disconnect.choice()), AccessView.class);
     }
   }
 
@@ -123,11 +123,7 @@ abstract class AccessRuleCommand implements Runnable {
     return Optional.empty();
   }
 
-  ObjectNode rule(boolean allow) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("allow", allow)
-        .put("initiator", initiator)
-        .put("network", network);
+  RuleRequest rule(boolean allow, Revocation revocation) {
+    return new RuleRequest(allow, initiator, network, revocation);
   }
 }

@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.AttachmentRequest;
 import io.sandrift.volume.api.access.AttachmentView;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeArgument;
@@ -48,14 +47,11 @@ final class AttachmentCreateCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode body =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("exclusive", !isShared)
-            .put("readOnly", isReadOnly);
-    if (secretFile != null) {
-      body.put("secret", AccessChapCommand.secret(secretFile));
-    }
+    AttachmentRequest body =
+        new AttachmentRequest(
+            !isShared,
+            isReadOnly,
+            secretFile == null ? null : AccessChapCommand.secret(secretFile));
     shared.print(
         shared.connect().put(AttachmentCommand.path(volume, host), body, AttachmentView.class),
         AttachmentCreateCommand::table);

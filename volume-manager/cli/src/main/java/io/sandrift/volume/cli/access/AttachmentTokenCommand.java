@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.access.HostTokenRequest;
 import io.sandrift.volume.api.access.HostTokenView;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TextTable;
@@ -47,18 +46,13 @@ final class AttachmentTokenCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode body =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("exclusive", !isShared)
-            .put("readOnly", isReadOnly);
+    HostTokenRequest body =
+        new HostTokenRequest(
+            !isShared,
+            isReadOnly,
+            UserCommand.lifetime(expires).orElse(HostTokenRequest.DEFAULT_SECONDS));
     Answer<HostTokenView> made =
-        shared
-            .connect()
-            .post(
-                volume.path() + "/tokens",
-                UserCommand.withLifetime(body, expires),
-                HostTokenView.class);
+        shared.connect().post(volume.path() + "/tokens", body, HostTokenView.class);
     if (!shared.isTable()) {
       shared.print(made.json(), TextTable::ofPairs);
       return;

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.access.AccessView;
+import io.sandrift.volume.api.access.Revocation;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -28,12 +28,9 @@ final class DisconnectOption {
           "Let those sessions read and write until their hosts log out. They can't be moved meanwhile.")
   private boolean keeps;
 
-  /** Adds the options that are set to a request's body. */
-  ObjectNode in(ObjectNode body) {
-    if (disconnects) {
-      body.put("disconnect", true);
-    }
-    return keeps ? body.put("keepSessions", true) : body;
+  /** The options for a request's body. */
+  Revocation choice() {
+    return new Revocation(disconnects, keeps);
   }
 
   /** The same for a request without a body. */

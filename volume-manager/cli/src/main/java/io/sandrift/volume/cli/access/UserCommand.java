@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.users.UserTokenView;
 import io.sandrift.volume.api.users.UserView;
 import io.sandrift.volume.catalog.ByteSize;
@@ -11,6 +10,7 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Durations;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -39,15 +39,15 @@ public final class UserCommand {
     return USERS + "/" + ApiPaths.encoded(name);
   }
 
-  /** Adds the value of {@code --expires} to a request, if it was given. */
-  static ObjectNode withLifetime(ObjectNode body, @Nullable String typed) {
+  /** The seconds that {@code --expires} names, if it is given. */
+  static Optional<Long> lifetime(@Nullable String typed) {
     if (typed == null) {
-      return body;
+      return Optional.empty();
     }
     try {
       Duration time = typed.equalsIgnoreCase("never") ? Duration.ZERO : Durations.parse(typed);
       // Rounded up, because 0 means never.
-      return body.put("expiresInSeconds", time.plusMillis(999).toSeconds());
+      return Optional.of(time.plusMillis(999).toSeconds());
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, "--expires " + e.getMessage(), e);
     }

@@ -1,12 +1,12 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.users.UserRequest;
 import io.sandrift.volume.api.users.UserTokenView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.SizeConverter;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,18 +77,15 @@ final class UserCreateCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode body =
-        JsonNodeFactory.instance.objectNode().put("name", name).put("role", role.name());
-    if (prefix != null) {
-      body.put("prefix", prefix);
-    }
-    if (quota != null) {
-      body.put("quotaBytes", quota.bytes());
-    }
+    UserRequest body =
+        new UserRequest(
+            name,
+            role.name(),
+            prefix,
+            Optional.ofNullable(quota).map(ByteSize::bytes),
+            UserCommand.lifetime(expires));
     Answer<UserTokenView> user =
-        shared
-            .connect()
-            .post(UserCommand.USERS, UserCommand.withLifetime(body, expires), UserTokenView.class);
+        shared.connect().post(UserCommand.USERS, body, UserTokenView.class);
     shared.print(user, UserCommand::withToken);
   }
 }

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.users.QuotaRequest;
 import io.sandrift.volume.api.users.UserView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
@@ -40,9 +40,7 @@ final class UserQuotaCommand implements Runnable {
         shared
             .connect()
             .put(
-                UserCommand.path(name) + "/quota",
-                JsonNodeFactory.instance.objectNode().put("quotaBytes", quota.bytes()),
-                UserView.class);
+                UserCommand.path(name) + "/quota", new QuotaRequest(quota.bytes()), UserView.class);
     shared.print(
         user,
         view -> TextTable.ofPairs().row("Name", name).row("Volumes", UserCommand.scope(view)));

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.access;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.users.UserTokenRequest;
 import io.sandrift.volume.api.users.UserTokenView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
@@ -40,7 +40,7 @@ final class UserRotateCommand implements Runnable {
             .connect()
             .post(
                 UserCommand.path(name) + "/token",
-                UserCommand.withLifetime(JsonNodeFactory.instance.objectNode(), expires),
+                new UserTokenRequest(UserCommand.lifetime(expires)),
                 UserTokenView.class);
     shared.print(user, UserCommand::withToken);
   }

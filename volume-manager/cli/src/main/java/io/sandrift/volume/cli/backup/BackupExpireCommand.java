@@ -1,5 +1,6 @@
 package io.sandrift.volume.cli.backup;
 
+import io.sandrift.volume.api.backups.ExpirationRequest;
 import io.sandrift.volume.api.backups.ExpirationView;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.Consent;
@@ -47,10 +48,7 @@ final class BackupExpireCommand implements Runnable {
             .withTimeout(BackupMixin.READ_TIMEOUT)
             .post(
                 BackupMixin.target(target) + "/expirations",
-                BackupMixin.object()
-                    .put("olderThan", olderThan)
-                    .put("includeManual", includesManual)
-                    .put("dryRun", !consent.isGiven()),
+                new ExpirationRequest(olderThan, includesManual, !consent.isGiven()),
                 ExpirationView.class);
     ExpirationView expired = answer.value();
     if (expired.volumes().isEmpty()) {

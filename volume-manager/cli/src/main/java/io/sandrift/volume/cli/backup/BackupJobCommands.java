@@ -1,8 +1,10 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.backups.BackupJobList;
 import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupRequest;
+import io.sandrift.volume.api.backups.BackupVerifyRequest;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
@@ -62,11 +64,9 @@ final class BackupJobCommands {
 
     @Override
     public void run() {
-      ObjectNode body = BackupMixin.object();
-      volumes.forEach(volume -> body.withArray("volumes").add(volume.value()));
-      if (acceptsLoss) {
-        body.put("acceptLoss", true);
-      }
+      BackupRequest body =
+          new BackupRequest(
+              volumes.stream().map(VolumeName::value).toList(), acceptsLoss, job.bytesPerSecond());
       job.run(shared, BackupMixin.target(shared.orOnlyTarget(target)) + "/backups", body);
     }
   }
@@ -102,9 +102,9 @@ final class BackupJobCommands {
 
     @Override
     public void run() {
-      ObjectNode body = BackupMixin.object();
-      Optional.ofNullable(volume).ifPresent(name -> body.put("volume", name));
-      Optional.ofNullable(backup).ifPresent(id -> body.put("backup", id));
+      BackupVerifyRequest body =
+          new BackupVerifyRequest(
+              Optional.ofNullable(volume), Optional.ofNullable(backup), job.bytesPerSecond());
       job.run(shared, BackupMixin.target(target) + "/verifications", body);
     }
   }
@@ -196,7 +196,7 @@ final class BackupJobCommands {
           server
               .post(
                   BackupMixin.target(target) + "/collections",
-                  BackupMixin.object(),
+                  ApiRequest.EMPTY,
                   BackupJobView.class)
               .value();
       JobOptions.printDone(shared, JobOptions.watch(shared, server, job));

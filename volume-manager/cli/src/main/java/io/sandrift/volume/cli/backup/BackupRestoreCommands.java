@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.backup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupRestoreRequest;
 import io.sandrift.volume.api.backups.StandbyView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
@@ -48,12 +49,8 @@ final class BackupRestoreCommands {
       return BackupMixin.target(target) + "/restores";
     }
 
-    ObjectNode body(String volume) {
-      ObjectNode body = BackupMixin.object().put("volume", volume);
-      if (acceptsLoss) {
-        body.put("acceptLoss", true);
-      }
-      return as == null ? body : body.put("as", as.value());
+    @Nullable String newName() {
+      return as == null ? null : as.value();
     }
   }
 
@@ -131,16 +128,24 @@ final class BackupRestoreCommands {
         BulkRestore restores =
             new BulkRestore(shared, source.path(), String.join(",", labels), source.acceptsLoss);
         if (!isDryRun) {
-          job.run(restores, BackupMixin.object().put("skipDamaged", skipsDamage));
+          job.run(restores, skipsDamage);
         }
         restores.report();
         return;
       }
-      ObjectNode body = source.body(volume).put("skipDamaged", skipsDamage);
-      if (into != null) {
-        body.put("into", into.value()).put("force", isForced);
-      }
-      job.run(shared, source.path(), backup == null ? body : body.put("backup", backup));
+      job.run(
+          shared,
+          source.path(),
+          new BackupRestoreRequest(
+              volume,
+              backup,
+              source.newName(),
+              into == null ? null : into.value(),
+              isForced,
+              /* standby= */ false,
+              skipsDamage,
+              source.acceptsLoss,
+              job.bytesPerSecond()));
     }
 
     private void refuse(boolean isWrong, String advice) {
@@ -173,7 +178,19 @@ final class BackupRestoreCommands {
 
     @Override
     public void run() {
-      job.run(shared, source.path(), source.body(volume).put("standby", true));
+      job.run(
+          shared,
+          source.path(),
+          new BackupRestoreRequest(
+              volume,
+              /* backup= */ null,
+              source.newName(),
+              /* into= */ null,
+              /* force= */ false,
+              /* standby= */ true,
+              /* skipDamaged= */ false,
+              source.acceptsLoss,
+              job.bytesPerSecond()));
     }
   }
 
@@ -217,11 +234,11 @@ final class BackupRestoreCommands {
               + (isForced ? "&force=true" : "");
       // The answer is a job while a newer backup must be applied, and the standby volume after
       // that.
-      Answer<BackupJobView> answer = server.post(path, BackupMixin.object(), BackupJobView.class);
+      Answer<BackupJobView> answer = server.post(path, ApiRequest.EMPTY, BackupJobView.class);
       while (!answer.value().operation().links().isEmpty()) {
         shared.warn("a newer backup is applied first; --now doesn't wait for it");
         JobOptions.watch(shared, server, answer.value());
-        answer = server.post(path, BackupMixin.object(), BackupJobView.class);
+        answer = server.post(path, ApiRequest.EMPTY, BackupJobView.class);
       }
       StandbyView standby = Answer.of(answer.json(), StandbyView.class).value();
       shared.warnAll(standby.warnings());

@@ -3,6 +3,8 @@ package io.sandrift.volume.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.backups.BackupScheduleRequest;
 import io.sandrift.volume.api.backups.BackupScheduleView;
 import io.sandrift.volume.api.backups.BackupScheduleView.Rule;
 import io.sandrift.volume.api.backups.BackupStatusView;
@@ -123,15 +125,16 @@ final class BackupScheduleCommand implements Runnable {
     Answer<BackupScheduleView> present = present(server, target);
     // The rules are sent back as they were received, with the fields of later releases.
     List<Answer<Rule>> presentRules = present.elements("rules", Rule.class);
-    ObjectNode body = BackupMixin.object();
-    Optional.ofNullable(volume).ifPresent(name -> body.put("volume", name.value()));
-    Optional.ofNullable(serviceClass).ifPresent(name -> body.put("serviceClass", name));
-    Optional.ofNullable(label).ifPresent(selector -> body.put("label", selector));
-    Optional.ofNullable(verifyEvery).ifPresent(interval -> body.put("verifyEvery", interval));
-    body.put("bytesPerSecond", rate == null ? present.value().bytesPerSecond() : rate.bytes());
-    if (prunes) {
-      body.put("prune", true);
-    }
+    ObjectNode body =
+        new BackupScheduleRequest(
+                Objects.toString(volume, null),
+                serviceClass,
+                label,
+                List.of(),
+                Optional.ofNullable(verifyEvery),
+                prunes,
+                rate == null ? present.value().bytesPerSecond() : rate.bytes())
+            .json();
     ArrayNode rules = body.putArray("rules");
     for (int i = 0; i < intervals.size(); i++) {
       rules.add(
@@ -147,7 +150,10 @@ final class BackupScheduleCommand implements Runnable {
     }
     rules.forEach(rule -> start.addTo((ObjectNode) rule));
     Answer<BackupScheduleView> answer =
-        server.post(BackupMixin.target(target) + "/schedules", body, BackupScheduleView.class);
+        server.post(
+            BackupMixin.target(target) + "/schedules",
+            new ApiRequest.Verbatim(body),
+            BackupScheduleView.class);
     BackupScheduleView replaced = answer.value().replaced();
     if (replaced != null
         && (prunes || !intervals.isEmpty())

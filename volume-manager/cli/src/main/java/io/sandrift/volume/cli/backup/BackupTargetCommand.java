@@ -2,6 +2,7 @@ package io.sandrift.volume.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.backups.BackupStatusView;
+import io.sandrift.volume.api.backups.BackupTargetRequest;
 import io.sandrift.volume.api.backups.BackupTargetView;
 import io.sandrift.volume.backup.format.BackupKey;
 import io.sandrift.volume.backup.target.TargetException;
@@ -26,6 +27,8 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -162,48 +165,53 @@ final class BackupTargetCommand {
         throw shared.misuse("give --key-file or --no-encryption, not both");
       }
       try {
-        add(shared.connect(), body());
+        add(shared.connect(), requestWithKey());
       } catch (IOException e) {
         throw new CommandFailure(ExitCode.USAGE, FileFailure.describe(e), e);
       }
     }
 
-    private ObjectNode body() throws IOException {
-      ObjectNode body =
-          BackupMixin.object()
-              .put("url", url)
-              .put("endpoint", endpoint)
-              .put("region", region)
-              .put("encrypted", !isPlain)
-              .put("readOnly", isReadOnly)
-              .put("takeOver", takesOver);
-      if (authorityFile != null) {
-        body.put("authority", TextFile.read(authorityFile));
-      }
-      if (immutableFor != null) {
-        body.put("immutableFor", immutableFor);
-      }
-      if (asOf != null) {
-        try {
-          body.put("asOf", Times.parse(asOf, ZonedDateTime.now(ZoneId.systemDefault())).toString());
-        } catch (IllegalArgumentException e) {
-          throw new CommandFailure(ExitCode.USAGE, "--as-of: " + e.getMessage(), e);
-        }
-      }
-      if (url.startsWith("s3:")) {
-        S3Credentials credentials = S3Credentials.find(credentialsFile, profile, System.getenv());
-        if (credentialsFile == null
-            && profile == null
-            && credentials.source().startsWith("profile")) {
-          shared.warn("the credentials are those of " + credentials.source());
-        }
-        body.put("accessKeyId", credentials.accessKeyId())
-            .put("secretAccessKey", credentials.secretAccessKey());
-      }
-      return body;
+    /** Reads all but the key, so that a mistake in an option leaves no new key behind. */
+    private Function<String, BackupTargetRequest> requestWithKey() throws IOException {
+      String authority = authorityFile == null ? "" : TextFile.read(authorityFile);
+      String time = asOf == null ? "" : parsedTime(asOf);
+      S3Credentials credentials = url.startsWith("s3:") ? credentials() : null;
+      return key ->
+          new BackupTargetRequest(
+              url,
+              endpoint,
+              region,
+              authority,
+              credentials == null ? "" : credentials.accessKeyId(),
+              credentials == null ? "" : credentials.secretAccessKey(),
+              key,
+              !isPlain,
+              isReadOnly,
+              takesOver,
+              Objects.requireNonNullElse(immutableFor, ""),
+              time);
     }
 
-    private void add(AdminClient server, ObjectNode body) throws IOException {
+    private static String parsedTime(String typed) {
+      try {
+        return Times.parse(typed, ZonedDateTime.now(ZoneId.systemDefault())).toString();
+      } catch (IllegalArgumentException e) {
+        throw new CommandFailure(ExitCode.USAGE, "--as-of: " + e.getMessage(), e);
+      }
+    }
+
+    private S3Credentials credentials() throws IOException {
+      S3Credentials credentials = S3Credentials.find(credentialsFile, profile, System.getenv());
+      if (credentialsFile == null
+          && profile == null
+          && credentials.source().startsWith("profile")) {
+        shared.warn("the credentials are those of " + credentials.source());
+      }
+      return credentials;
+    }
+
+    private void add(AdminClient server, Function<String, BackupTargetRequest> withKey)
+        throws IOException {
       Path file = keyFile == null ? Path.of(name + ".key") : keyFile;
       boolean isNewKey = !isPlain && !TextFile.isStandard(file) && Files.notExists(file);
       if (isNewKey) {
@@ -214,7 +222,7 @@ final class BackupTargetCommand {
         target =
             server.put(
                 BackupMixin.target(String.valueOf(name)),
-                isPlain ? body : body.put("encryptionSecret", SecretFile.token(file)),
+                withKey.apply(isPlain ? "" : SecretFile.token(file)),
                 BackupTargetView.class);
       } catch (CommandFailure e) {
 

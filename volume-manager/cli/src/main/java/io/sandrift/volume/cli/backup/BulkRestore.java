@@ -2,6 +2,7 @@ package io.sandrift.volume.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.backups.BackupJobView;
+import io.sandrift.volume.api.backups.BackupRestoreRequest;
 import io.sandrift.volume.api.backups.BackupView;
 import io.sandrift.volume.api.backups.RestorePlanView;
 import io.sandrift.volume.api.operations.OperationView;
@@ -95,10 +96,10 @@ final class BulkRestore {
   /**
    * @param options the fields that each restore's request gets
    */
-  void begin(ObjectNode options) {
+  void begin(boolean skipsDamage, long bytesPerSecond) {
     for (Row row : rows) {
       if (row.is(BackupView.State.MISSING)) {
-        attempt(row, () -> begin(row, options));
+        attempt(row, () -> begin(row, skipsDamage, bytesPerSecond));
       }
       if (row.is(BackupView.State.RESTORING)) {
         running.put(row.detail, row);
@@ -106,9 +107,19 @@ final class BulkRestore {
     }
   }
 
-  private void begin(Row row, ObjectNode options) {
-    options.put("volume", row.backup.volumeId()).put("backup", row.backup.id());
-    BackupJobView job = server.post(path, options, BackupJobView.class).value();
+  private void begin(Row row, boolean skipsDamage, long bytesPerSecond) {
+    BackupRestoreRequest request =
+        new BackupRestoreRequest(
+            row.backup.volumeId(),
+            row.backup.id(),
+            /* as= */ null,
+            /* into= */ null,
+            /* force= */ false,
+            /* standby= */ false,
+            skipsDamage,
+            /* acceptLoss= */ false,
+            bytesPerSecond);
+    BackupJobView job = server.post(path, request, BackupJobView.class).value();
     List<String> warnings = new ArrayList<>(Objects.requireNonNullElse(job.warnings(), List.of()));
     warnings.removeIf(row.detail::contains);
     warnings.add(row.detail);

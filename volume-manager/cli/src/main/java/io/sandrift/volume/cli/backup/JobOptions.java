@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.backups.BackupJobView;
 import io.sandrift.volume.api.backups.BackupView;
 import io.sandrift.volume.api.operations.OperationView;
@@ -30,23 +31,22 @@ final class JobOptions {
       description = "Return at once; 'sandrift backup status' shows the job.")
   private boolean isDetached;
 
-  private ObjectNode withRate(ObjectNode body) {
-    return rate == null ? body : body.put("bytesPerSecond", rate.bytes());
+  /** 0 for no limit. */
+  long bytesPerSecond() {
+    return rate == null ? 0 : rate.bytes();
   }
 
-  void run(BulkRestore restores, ObjectNode options) {
-    restores.begin(withRate(options));
+  void run(BulkRestore restores, boolean skipsDamage) {
+    restores.begin(skipsDamage, bytesPerSecond());
     if (!isDetached) {
       restores.await();
     }
   }
 
-  void run(BackupMixin shared, String path, ObjectNode body) {
+  void run(BackupMixin shared, String path, ApiRequest body) {
     AdminClient server = shared.connect();
     Answer<BackupJobView> answer =
-        server
-            .withTimeout(BackupMixin.READ_TIMEOUT)
-            .post(path, withRate(body), BackupJobView.class);
+        server.withTimeout(BackupMixin.READ_TIMEOUT).post(path, body, BackupJobView.class);
     BackupJobView job = answer.value();
     if (job.from() != null) {
       shared.note(taking(job.from()));

@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.balance;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.balance.BalanceRequest;
 import io.sandrift.volume.api.balance.BalanceView;
 import io.sandrift.volume.cli.AdminMixin;
 import picocli.CommandLine.Command;
@@ -45,10 +44,7 @@ final class BalanceSetCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("mode", mode);
-    if (allowsAside) {
-      body.put("allowAside", true); // earlier servers refuse the field
-    }
+    BalanceRequest body = new BalanceRequest(mode, allowsAside);
     admin.print(
         admin.connect().put(BalanceCommand.BALANCE, body, BalanceView.class),
         BalanceStatusCommand::summary);

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.audit.AuditCopyRequest;
 import io.sandrift.volume.api.audit.AuditCopyView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
@@ -34,10 +34,7 @@ final class AuditCopyCommand implements Runnable {
     Answer<AuditCopyView> answer =
         shared
             .connect()
-            .put(
-                "/v1/audit/copy",
-                JsonNodeFactory.instance.objectNode().put("enabled", choice.equals("on")),
-                AuditCopyView.class);
+            .put("/v1/audit/copy", new AuditCopyRequest(choice.equals("on")), AuditCopyView.class);
     shared.print(
         answer, view -> TextTable.headed("SECOND COPY").row(view.enabled() ? "on" : "off"));
     if (answer.value().enabled()) {

@@ -1,8 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.cluster.CatalogRecoveryRequest;
 import io.sandrift.volume.api.cluster.CatalogRecoveryView;
 import io.sandrift.volume.api.cluster.CatalogRecoveryView.CatalogState;
 import io.sandrift.volume.api.cluster.CatalogRecoveryView.Server;
@@ -114,8 +113,7 @@ public final class ClusterRecoverCommand implements Runnable {
                   : "it can't be checked whether volumes lose data")
               + ", so nothing was changed; to continue, repeat with --accept-loss");
     }
-    ObjectNode request = JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss);
-    off.forEach(request.putArray("isOff")::add);
+    CatalogRecoveryRequest request = new CatalogRecoveryRequest(off, acceptsLoss);
     CatalogRecoveryView done = client.post(PATH, request, CatalogRecoveryView.class).value();
     shared.note(
         done.catalog().is(CatalogState.OUTDATED)

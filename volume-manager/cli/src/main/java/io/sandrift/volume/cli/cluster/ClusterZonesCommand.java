@@ -3,10 +3,8 @@ package io.sandrift.volume.cli.cluster;
 import static io.sandrift.volume.cli.Cells.joined;
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.cluster.ZoneList;
+import io.sandrift.volume.api.cluster.ZonesRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
@@ -17,7 +15,10 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,14 +63,15 @@ final class ClusterZonesCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode change = JsonNodeFactory.instance.objectNode();
-    if (preferred != null) {
-      change.put("preferred", preferred.strip().equals(NONE) ? "" : preferred);
-    }
-    hosts.forEach(each -> addSubnets(each, change));
+    Map<String, List<String>> subnets = new LinkedHashMap<>();
+    hosts.forEach(each -> addSubnets(each, subnets));
+    ZonesRequest change =
+        new ZonesRequest(
+            Optional.ofNullable(preferred).map(zone -> zone.strip().equals(NONE) ? "" : zone),
+            hosts.isEmpty() ? null : subnets);
     AdminClient server = shared.connect();
     Answer<ZoneList> answer =
-        change.isEmpty()
+        preferred == null && hosts.isEmpty()
             ? server.get(PATH, ZoneList.class)
             : server.put(PATH, change, ZoneList.class);
     shared.print(answer, ClusterZonesCommand::table);
@@ -86,13 +88,13 @@ final class ClusterZonesCommand implements Runnable {
     }
   }
 
-  private static void addSubnets(String typed, ObjectNode change) {
+  private static void addSubnets(String typed, Map<String, List<String>> byZone) {
     String[] parts = typed.split("=", 2);
     if (parts.length < 2) {
       throw new CommandFailure(
           ExitCode.USAGE, "--hosts takes a zone and its subnets, as in east=10.1.0.0/25");
     }
-    ArrayNode subnets = change.withObjectProperty("hosts").withArrayProperty(parts[0].strip());
+    List<String> subnets = byZone.computeIfAbsent(parts[0].strip(), zone -> new ArrayList<>());
     Arrays.stream(parts[1].split("[,\\s]+"))
         .filter(each -> !each.isEmpty() && !each.equals(NONE))
         .forEach(subnets::add);

@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.ServerView;
+import io.sandrift.volume.api.repartition.PlanRunRequest;
 import io.sandrift.volume.api.repartition.PlanRunView;
+import io.sandrift.volume.api.repartition.RepartitionRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
@@ -76,9 +77,8 @@ final class DrainProgress {
       printLine("'sandrift server drain " + server + " --move-data' moves them to other servers");
       return drained;
     }
-    ObjectNode plan = JsonNodeFactory.instance.objectNode();
-    volumes.forEach(plan.putArray("volumes")::add);
-    plan.putArray("remove").add(server);
+    RepartitionRequest goal = new RepartitionRequest(List.of(), List.of(server), "none", volumes);
+    PlanRunRequest plan = new PlanRunRequest(MissingNode.getInstance(), 0, goal);
     long id = client.post(RepartitionCommand.PLANS, plan, PlanRunView.class).value().id();
     printLine("plan " + id + " moves them; 'sandrift repartition status' shows it");
     if (!isImpatient) {

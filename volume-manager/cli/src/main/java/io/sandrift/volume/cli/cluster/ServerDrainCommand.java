@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
@@ -46,7 +46,7 @@ public final class ServerDrainCommand implements Runnable {
     Answer<ServerView> begun =
         client.post(
             ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/drain",
-            JsonNodeFactory.instance.objectNode(),
+            ApiRequest.EMPTY,
             ServerView.class);
     drain.requireUnneeded(
         drain

@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.cluster.MaintenanceRequest;
 import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
@@ -94,12 +93,10 @@ public final class ServerMaintenanceCommand implements Runnable {
       throw new ParameterException(shared.command().commandLine(), "--for: " + e.getMessage(), e);
     }
     AdminClient client = shared.connect();
-    ObjectNode request = JsonNodeFactory.instance.objectNode().put("seconds", seconds);
+
     Answer<ServerView> begun =
         client.put(
-            path + "/maintenance",
-            isForced ? request.put("force", true) : request,
-            ServerView.class);
+            path + "/maintenance", new MaintenanceRequest(seconds, isForced), ServerView.class);
     return drain.follow(
         client,
         begun,

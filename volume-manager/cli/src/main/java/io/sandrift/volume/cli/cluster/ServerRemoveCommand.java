@@ -1,10 +1,9 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.api.cluster.AddressUsersView;
 import io.sandrift.volume.api.cluster.EnsembleView;
 import io.sandrift.volume.api.cluster.ServerList;
+import io.sandrift.volume.api.cluster.ServerRemovalRequest;
 import io.sandrift.volume.api.cluster.ServerView;
 import io.sandrift.volume.api.volumes.TrashView;
 import io.sandrift.volume.catalog.ByteSize;
@@ -122,7 +121,7 @@ public final class ServerRemoveCommand implements Runnable {
   private void empty(AdminClient client, PrintWriter out) {
     OperationWatch watch = new OperationWatch(client, spec.commandLine().getErr());
     String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/remove";
-    JsonNode request = JsonNodeFactory.instance.objectNode().put("bytesPerSecond", rate.bytes());
+    ServerRemovalRequest request = new ServerRemovalRequest(rate.bytes());
     String operation = client.begin(path, request);
     out.println(
         server + " takes no new sessions and no new volumes; the ones that it has move away");

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
@@ -44,8 +44,7 @@ public final class ServerUndrainCommand implements Runnable {
       awaitStart(client);
     }
     client.post(
-        ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/undrain",
-        JsonNodeFactory.instance.objectNode());
+        ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/undrain", ApiRequest.EMPTY);
     spec.commandLine().getOut().println(server + " takes sessions again");
     spec.commandLine().getOut().flush();
   }

@@ -2,9 +2,8 @@ package io.sandrift.volume.cli.cluster;
 
 import static io.sandrift.volume.cli.Cells.size;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.MissingServer;
+import io.sandrift.volume.api.scrub.ScrubRequest;
 import io.sandrift.volume.api.scrub.ScrubView;
 import io.sandrift.volume.api.scrub.ServerScrubView;
 import io.sandrift.volume.catalog.ByteSize;
@@ -21,6 +20,7 @@ import io.sandrift.volume.text.Words;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
@@ -129,12 +129,10 @@ final class StoreScrubCommand implements Runnable {
   }
 
   private Answer<ScrubView> begin(AdminClient client) {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("server", server);
-    if (keepsPrimary) {
-      body.put("keepPrimary", true);
-    }
     return client.post(
-        PATH, rate == null ? body : body.put("bytesPerSecond", rate.bytes()), ScrubView.class);
+        PATH,
+        new ScrubRequest(server, Optional.ofNullable(rate).map(ByteSize::bytes), keepsPrimary),
+        ScrubView.class);
   }
 
   private Answer<ScrubView> fetchStatus(AdminClient client) {

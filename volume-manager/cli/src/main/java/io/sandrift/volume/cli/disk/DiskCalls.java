@@ -1,9 +1,7 @@
 package io.sandrift.volume.cli.disk;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.disks.DiskAdditionRequest;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.catalog.ByteSize;
@@ -49,7 +47,7 @@ public final class DiskCalls {
     this.server = server;
   }
 
-  public Answer<DisksView> change(String disk, String action, JsonNode body) {
+  public Answer<DisksView> change(String disk, String action, ApiRequest body) {
     String path = pathOf(disk, action);
     return server.get().post(path, body, DisksView.class);
   }
@@ -70,19 +68,18 @@ public final class DiskCalls {
     return List.of(parts);
   }
 
-  static ObjectNode consent(boolean allowsPlain) {
-    return JsonNodeFactory.instance.objectNode().put("allowPlain", allowsPlain);
-  }
-
-  public static ObjectNode addition(
-      List<Path> mounts, @Nullable String server, @Nullable String diskClass, boolean allowsPlain) {
-    ObjectNode request = consent(allowsPlain);
-    ArrayNode paths = request.putArray("paths");
-    mounts.forEach(path -> paths.add(path.toAbsolutePath().normalize().toString()));
-    if (diskClass != null) {
-      request.put("diskClass", diskClass);
-    }
-    return server == null ? request : request.put("server", server);
+  public static DiskAdditionRequest addition(
+      List<Path> mounts,
+      @Nullable String server,
+      @Nullable String diskClass,
+      boolean allowsPlain,
+      boolean areDirectories) {
+    return new DiskAdditionRequest(
+        Optional.ofNullable(server),
+        mounts.stream().map(path -> path.toAbsolutePath().normalize().toString()).toList(),
+        areDirectories,
+        diskClass,
+        allowsPlain);
   }
 
   /** Refuses a wrong name before a device is erased. */

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.disk;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.cli.AdminMixin;
@@ -40,7 +40,7 @@ final class DiskDrainCommand implements Runnable {
   @Override
   public void run() {
     DiskCalls calls = new DiskCalls(admin);
-    Answer<DisksView> answer = calls.change(disk, "drain", JsonNodeFactory.instance.objectNode());
+    Answer<DisksView> answer = calls.change(disk, "drain", ApiRequest.EMPTY);
     calls.print(isDetached ? answer : calls.awaitEnd(disk, DiskView.State.DRAINING));
   }
 }

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.disk;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.disks.DiskClassRequest;
 import io.sandrift.volume.cli.AdminMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,8 +41,6 @@ final class DiskSetCommand implements Runnable {
   @Override
   public void run() {
     DiskCalls calls = new DiskCalls(admin);
-    calls.print(
-        calls.change(
-            disk, "class", JsonNodeFactory.instance.objectNode().put("diskClass", diskClass)));
+    calls.print(calls.change(disk, "class", new DiskClassRequest(diskClass)));
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.volume.cli.disk;
 
+import io.sandrift.volume.api.disks.DiskUndrainRequest;
 import io.sandrift.volume.cli.AdminMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +37,6 @@ final class DiskUndrainCommand implements Runnable {
   @Override
   public void run() {
     DiskCalls calls = new DiskCalls(admin);
-    calls.print(calls.change(disk, "undrain", DiskCalls.consent(allowsPlain)));
+    calls.print(calls.change(disk, "undrain", new DiskUndrainRequest(allowsPlain)));
   }
 }

@@ -3,6 +3,8 @@ package io.sandrift.volume.cli.disk;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.disks.DiskUndrainRequest;
 import io.sandrift.volume.api.disks.DiskView;
 import io.sandrift.volume.api.disks.DisksView;
 import io.sandrift.volume.cli.AdminClient;
@@ -51,14 +53,17 @@ public record ServerDisks(AdminClient client, String server) {
   }
 
   public void add(List<Path> mounts, @Nullable String diskClass, boolean allowsPlain) {
-    client.post(DiskCalls.DISKS, DiskCalls.addition(mounts, server, diskClass, allowsPlain));
+    client.post(
+        DiskCalls.DISKS,
+        DiskCalls.addition(mounts, server, diskClass, allowsPlain, /* areDirectories= */ false));
   }
 
   /** Agrees that the data directory isn't encrypted, if it takes copies. */
   public void allowPlainDataDirectory() {
     if (DiskCalls.noteOf(list().get(DATA_DIRECTORY)).isPresent()) {
       client.post(
-          DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "undrain"), DiskCalls.consent(true));
+          DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "undrain"),
+          new DiskUndrainRequest(/* allowPlain= */ true));
     }
   }
 
@@ -75,9 +80,7 @@ public record ServerDisks(AdminClient client, String server) {
       freeBytes -= disk.usedBytes();
     }
     if (freeBytes > 0) {
-      client.post(
-          DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "drain"),
-          JsonNodeFactory.instance.objectNode());
+      client.post(DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "drain"), ApiRequest.EMPTY);
     }
     return freeBytes > 0;
   }

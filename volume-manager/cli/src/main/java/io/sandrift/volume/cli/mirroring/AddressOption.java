@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -15,7 +14,7 @@ final class AddressOption {
           "Where the other site reaches this one's admin API, if not at the servers' own addresses, as behind NAT. Repeat for several.")
   private List<String> addresses = new ArrayList<>();
 
-  ObjectNode addTo(ObjectNode request) {
-    return MirrorApi.with(request, "addresses", addresses);
+  List<String> all() {
+    return addresses;
   }
 }

@@ -1,19 +1,27 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.json.Json;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.mirrors.DemotionRequest;
+import io.sandrift.volume.api.mirrors.MirrorChangeRequest;
 import io.sandrift.volume.api.mirrors.MirrorDrill;
+import io.sandrift.volume.api.mirrors.MirrorDrillRequest;
 import io.sandrift.volume.api.mirrors.MirrorList;
+import io.sandrift.volume.api.mirrors.MirrorPruneRequest;
+import io.sandrift.volume.api.mirrors.MirrorReleaseRequest;
+import io.sandrift.volume.api.mirrors.MirrorRequest;
 import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PairLimitsRequest;
+import io.sandrift.volume.api.mirrors.PairRequest;
+import io.sandrift.volume.api.mirrors.PairTokenRequest;
 import io.sandrift.volume.api.mirrors.PairTokenView;
 import io.sandrift.volume.api.mirrors.PairView;
+import io.sandrift.volume.api.mirrors.PromotionRequest;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -29,25 +37,15 @@ final class MirrorApi {
     this.server = server;
   }
 
-  static ObjectNode request() {
-    return Json.MAPPER.createObjectNode();
-  }
-
-  /** Adds a list to a request, unless it is empty. */
-  static ObjectNode with(ObjectNode request, String field, Collection<?> values) {
-    values.forEach(value -> request.withArrayProperty(field).add(value.toString()));
-    return request;
-  }
-
-  Answer<PairTokenView> createToken(ObjectNode request) {
+  Answer<PairTokenView> createToken(PairTokenRequest request) {
     return server.post("/v1/pair-tokens", request, PairTokenView.class);
   }
 
-  Answer<PairView> pair(ObjectNode request) {
+  Answer<PairView> pair(PairRequest request) {
     return server.post(PAIRS, request, PairView.class);
   }
 
-  Answer<PairView> limit(String pair, ObjectNode limits) {
+  Answer<PairView> limit(String pair, PairLimitsRequest limits) {
     return server.put(path(PAIRS, pair) + "/limits", limits, PairView.class);
   }
 
@@ -69,11 +67,11 @@ final class MirrorApi {
     return server.get(path(MIRRORS, mirror) + "?refresh=true", MirrorView.class);
   }
 
-  Answer<MirrorView> create(ObjectNode request) {
+  Answer<MirrorView> create(MirrorRequest request) {
     return server.post(MIRRORS, request, MirrorView.class);
   }
 
-  Answer<MirrorView> set(String mirror, ObjectNode properties) {
+  Answer<MirrorView> set(String mirror, MirrorChangeRequest properties) {
     return server.put(path(MIRRORS, mirror) + "/properties", properties, MirrorView.class);
   }
 
@@ -89,38 +87,41 @@ final class MirrorApi {
   }
 
   Answer<MirrorView> demote(String mirror, boolean isForced) {
-    return act(mirror, "demote", request().put("force", isForced));
+    return act(mirror, "demote", new DemotionRequest(isForced));
   }
 
-  Answer<MirrorView> promote(String mirror, ObjectNode request) {
+  Answer<MirrorView> promote(String mirror, PromotionRequest request) {
     return act(mirror, "promote", request);
   }
 
   Answer<MirrorView> release(String mirror, List<VolumeName> volumes) {
-    return act(mirror, "release", with(request(), "volumes", volumes));
+    return act(
+        mirror,
+        "release",
+        new MirrorReleaseRequest(volumes.stream().map(VolumeName::value).toList()));
   }
 
   Answer<MirrorView> prune(String mirror, String through) {
-    return act(mirror, "prune", request().put("through", through));
+    return act(mirror, "prune", new MirrorPruneRequest(through));
   }
 
   Answer<MirrorView> sync(String mirror) {
-    return act(mirror, "sync", request());
+    return act(mirror, "sync", ApiRequest.EMPTY);
   }
 
   Answer<MirrorView> verify(String mirror) {
-    return act(mirror, "verify", request());
+    return act(mirror, "verify", ApiRequest.EMPTY);
   }
 
   Answer<MirrorView> adopt(String mirror) {
-    return act(mirror, "adopt", request());
+    return act(mirror, "adopt", ApiRequest.EMPTY);
   }
 
-  Answer<MirrorDrill> test(String mirror, ObjectNode request) {
+  Answer<MirrorDrill> test(String mirror, MirrorDrillRequest request) {
     return server.post(path(MIRRORS, mirror) + "/test", request, MirrorDrill.class);
   }
 
-  private Answer<MirrorView> act(String mirror, String action, ObjectNode request) {
+  private Answer<MirrorView> act(String mirror, String action, ApiRequest request) {
     return server.post(path(MIRRORS, mirror) + "/" + action, request, MirrorView.class);
   }
 

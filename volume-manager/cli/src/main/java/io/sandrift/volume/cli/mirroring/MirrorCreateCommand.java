@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.MirrorRequest;
 import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.Answer;
@@ -87,14 +87,12 @@ final class MirrorCreateCommand implements Runnable {
         "To try the copy, run at %s: sandrift mirror test %s".formatted(copied.pair(), name));
   }
 
-  private ObjectNode request() {
-    ObjectNode request = MirrorApi.request().put("name", name).put("pair", pair);
-    if (!labels.isEmpty()) {
-      request.put("label", String.join(",", labels));
-    }
-    if (interval != null) {
-      request.put("intervalSeconds", interval.toSeconds());
-    }
-    return MirrorApi.with(request, "volumes", volumes);
+  private MirrorRequest request() {
+    return new MirrorRequest(
+        name,
+        pair,
+        volumes.stream().map(VolumeName::value).toList(),
+        String.join(",", labels),
+        interval == null ? MirrorRequest.DEFAULT_INTERVAL_SECONDS : interval.toSeconds());
   }
 }

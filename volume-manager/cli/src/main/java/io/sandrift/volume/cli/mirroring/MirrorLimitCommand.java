@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.PairLimitsRequest;
 import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.Answer;
@@ -30,7 +30,7 @@ final class MirrorLimitCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode request = limits.addTo(MirrorApi.request());
+    PairLimitsRequest request = limits.request();
     if (request.isEmpty()) {
       throw shared.misuse("give --quota or --rate; 'sandrift mirror status' shows the limits");
     }

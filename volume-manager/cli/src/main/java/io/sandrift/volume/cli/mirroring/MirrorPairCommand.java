@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.PairRequest;
 import io.sandrift.volume.api.mirrors.PairView;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TokenInput;
@@ -59,13 +59,15 @@ final class MirrorPairCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode request =
-        MirrorApi.request()
-            .put("name", pair)
-            .put("token", Words.withoutBlanks(TokenInput.read(token, "sandrift mirror token")))
-            .put("as", localName)
-            .put("replace", mayReplace);
-    Answer<PairView> paired = shared.api().pair(limits.addTo(addresses.addTo(request)));
+    PairRequest request =
+        new PairRequest(
+            pair,
+            Words.withoutBlanks(TokenInput.read(token, "sandrift mirror token")),
+            localName,
+            mayReplace,
+            addresses.all(),
+            limits.request());
+    Answer<PairView> paired = shared.api().pair(request);
     PairView made = paired.value();
     shared.printResult(
         paired,

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.mirrors.MirrorView;
+import io.sandrift.volume.api.mirrors.PromotionRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
@@ -116,9 +116,8 @@ final class MirrorPromoteCommand implements Runnable {
                 mirror.name());
   }
 
-  private ObjectNode request() {
-    ObjectNode request = MirrorApi.request().put("force", isForced).put("acceptLoss", acceptsLoss);
-    return point == null ? request : request.put("point", point.strip());
+  private PromotionRequest request() {
+    return new PromotionRequest(isForced, acceptsLoss, point == null ? null : point.strip());
   }
 
   private boolean needsPromotion(MirrorView mirror) {

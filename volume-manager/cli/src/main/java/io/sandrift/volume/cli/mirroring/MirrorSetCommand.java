@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.MirrorChangeRequest;
 import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.Answer;
@@ -77,16 +77,11 @@ final class MirrorSetCommand implements Runnable {
       throw shared.misuse("give --every, --add, --remove or --keep");
     }
     MirrorApi api = shared.api();
-    ObjectNode properties = MirrorApi.request();
-    if (interval != null) {
-      properties.put("intervalSeconds", interval.toSeconds());
-    }
-    if (keep != null) {
-      properties.put("keepSeconds", keep.toSeconds());
-    }
-    if (changesVolumes) {
-      MirrorApi.with(properties, "volumes", changedVolumes(api.get(mirror.name()).value()));
-    }
+    MirrorChangeRequest properties =
+        new MirrorChangeRequest(
+            interval == null ? null : interval.toSeconds(),
+            changesVolumes ? List.copyOf(changedVolumes(api.get(mirror.name()).value())) : null,
+            keep == null ? null : keep.toSeconds());
     Answer<MirrorView> answer = api.set(mirror.name(), properties);
     MirrorView changed = answer.value();
     shared.printResult(

@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.mirrors.MirrorDrill;
+import io.sandrift.volume.api.mirrors.MirrorDrillRequest;
 import io.sandrift.volume.cli.Answer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,16 +49,11 @@ final class MirrorTestCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode request = MirrorApi.request();
-    if (suffix != null) {
-      request.put("suffix", suffix);
-    }
-    if (point != null) {
-      request.put("point", point);
-    }
-    if (withLabels) {
-      request.put("withLabels", true);
-    }
+    MirrorDrillRequest request =
+        new MirrorDrillRequest(
+            Objects.requireNonNullElse(suffix, MirrorDrillRequest.DEFAULT_SUFFIX),
+            Objects.requireNonNullElse(point, ""),
+            withLabels);
     Answer<MirrorDrill> answer = shared.api().test(mirror.name(), request);
     MirrorDrill drill = answer.value();
     shared.printResult(

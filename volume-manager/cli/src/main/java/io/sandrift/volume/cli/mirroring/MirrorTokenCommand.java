@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.PairTokenRequest;
 import io.sandrift.volume.api.mirrors.PairTokenView;
 import io.sandrift.volume.cli.Answer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,10 +35,8 @@ final class MirrorTokenCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode request = addresses.addTo(MirrorApi.request());
-    if (replaced != null) {
-      request.put("replaces", replaced);
-    }
+    PairTokenRequest request =
+        new PairTokenRequest(addresses.all(), Objects.requireNonNullElse(replaced, ""));
     Answer<PairTokenView> answer = shared.api().createToken(request);
     PairTokenView made = answer.value();
     shared.printResult(answer, made.token());

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.mirroring;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.mirrors.PairLimitsRequest;
 import io.sandrift.volume.catalog.Bandwidth;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.TextConverter;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -25,11 +26,10 @@ final class PairLimitOptions {
       description = "Limit for what this site fetches from the other, such as 80Mbit/s, or none.")
   private @Nullable ByteSize rate;
 
-  ObjectNode addTo(ObjectNode request) {
-    if (quota != null) {
-      request.put("quotaBytes", quota.bytes());
-    }
-    return rate == null ? request : request.put("bytesPerSecond", rate.bytes());
+  PairLimitsRequest request() {
+    return new PairLimitsRequest(
+        Optional.ofNullable(quota).map(ByteSize::bytes),
+        Optional.ofNullable(rate).map(ByteSize::bytes));
   }
 
   private static ByteSize orNone(String text, Function<String, ByteSize> parser) {

@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.notify;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.notify.ChannelRequest;
 import io.sandrift.volume.api.notify.ChannelView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -154,7 +154,7 @@ final class NotifyAddCommand implements Runnable {
   @Override
   public void run() {
     String kind = kind();
-    ObjectNode body;
+    ChannelRequest body;
     try {
       body = body(kind);
     } catch (IOException e) {
@@ -188,30 +188,26 @@ final class NotifyAddCommand implements Runnable {
     return kind;
   }
 
-  private ObjectNode body(String kind) throws IOException {
+  private ChannelRequest body(String kind) throws IOException {
     String url = webhook != null ? webhook : heartbeat != null ? heartbeat : auditWebhook;
-    ObjectNode body =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", name)
-            .put("kind", kind)
-            .put(
-                "secretUrl",
-                url == null || url.contains("://") ? url : SecretFile.token(Path.of(url)))
-            .put("address", syslog)
-            .put("format", format)
-            .put("everySeconds", every == null ? null : NotifyCommand.seconds("--every", every))
-            .put("smtp", smtp)
-            .put("from", from)
-            .put("tls", tls)
-            .put("user", user)
-            .put("password", passwordFile == null ? null : SecretFile.newSecret(passwordFile))
-            .put("label", label)
-            .put("onlyCritical", onlyCritical ? Boolean.TRUE : null)
-            .put("authority", authority == null ? null : TextFile.read(authority));
-    if (!recipients.isEmpty()) {
-      recipients.stream().map(String::strip).forEach(body.putArray("to")::add);
-    }
-    return body.removeNulls();
+    return new ChannelRequest(
+        name,
+        kind,
+        authority == null ? "" : TextFile.read(authority),
+        Optional.ofNullable(label),
+        onlyCritical ? Optional.of(true) : Optional.empty(),
+        Optional.ofNullable(
+            url == null || url.contains("://") ? url : SecretFile.token(Path.of(url))),
+        format,
+        Optional.ofNullable(every).map(text -> NotifyCommand.seconds("--every", text)),
+        Optional.ofNullable(syslog),
+        Optional.ofNullable(smtp),
+        tls,
+        Optional.ofNullable(user),
+        Optional.ofNullable(passwordFile == null ? null : SecretFile.newSecret(passwordFile)),
+        Optional.ofNullable(from),
+        recipients.isEmpty()
+            ? Optional.empty()
+            : Optional.of(recipients.stream().map(String::strip).toList()));
   }
 }

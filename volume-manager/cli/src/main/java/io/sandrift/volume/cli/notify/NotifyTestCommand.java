@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.notify;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.notify.ChannelList;
 import io.sandrift.volume.api.notify.ChannelTestView;
 import io.sandrift.volume.api.notify.ChannelView;
@@ -73,7 +73,7 @@ final class NotifyTestCommand implements Runnable {
           server
               .post(
                   NotifyCommand.path(NotifyCommand.CHANNELS, name) + "/test",
-                  JsonNodeFactory.instance.objectNode(),
+                  ApiRequest.EMPTY,
                   ChannelTestView.class)
               .value();
       return new Result(sent.name(), sent.sentBy(), null);

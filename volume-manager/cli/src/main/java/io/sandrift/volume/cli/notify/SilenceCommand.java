@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.notify;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.notify.SilenceRequest;
 import io.sandrift.volume.api.notify.SilenceView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.text.Durations;
@@ -59,18 +58,15 @@ final class SilenceCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode body =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put(
-                "seconds",
-                length.strip().equalsIgnoreCase("forever")
-                    ? Durations.FOREVER.toSeconds()
-                    : NotifyCommand.seconds("--for", length))
-            .put("alert", alert)
-            .put("server", server)
-            .put("volume", volume)
-            .put("reason", reason);
+    SilenceRequest body =
+        new SilenceRequest(
+            length.strip().equalsIgnoreCase("forever")
+                ? Durations.FOREVER.toSeconds()
+                : NotifyCommand.seconds("--for", length),
+            alert,
+            server,
+            volume,
+            reason);
     shared.print(
         shared.connect().post(NotifyCommand.SILENCES, body, SilenceView.class),
         silence -> SilenceListCommand.table(List.of(silence)));

@@ -1,8 +1,6 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.repartition.RepartitionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,19 +49,8 @@ final class PlanOptions {
     return add.isEmpty() && remove.isEmpty() && rebalance == null;
   }
 
-  ObjectNode request() {
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
-    put(request, "add", add);
-    put(request, "remove", remove);
-    put(request, "volumes", volumes);
-    if (rebalance != null) {
-      request.put("rebalance", rebalance.name());
-    }
-    return request;
-  }
-
-  private static void put(ObjectNode request, String field, List<String> values) {
-    ArrayNode array = request.putArray(field);
-    values.forEach(array::add);
+  RepartitionRequest request() {
+    return new RepartitionRequest(
+        add, remove, rebalance == null ? "none" : rebalance.name(), volumes);
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.repartition;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.repartition.PlanRateRequest;
 import io.sandrift.volume.api.repartition.PlanRunView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
@@ -36,7 +37,7 @@ final class RepartitionActionCommands {
   }
 
   private static Answer<PlanRunView> post(AdminClient client, String path) {
-    return client.post(path, JsonNodeFactory.instance.objectNode(), PlanRunView.class);
+    return client.post(path, ApiRequest.EMPTY, PlanRunView.class);
   }
 
   /** {@code sandrift repartition pause}. */
@@ -107,10 +108,7 @@ final class RepartitionActionCommands {
 
     @Override
     Answer<PlanRunView> change(AdminClient client, String plan) {
-      return client.put(
-          plan + "/rate",
-          JsonNodeFactory.instance.objectNode().put("bytesPerSecond", rate.bytes()),
-          PlanRunView.class);
+      return client.put(plan + "/rate", new PlanRateRequest(rate.bytes()), PlanRunView.class);
     }
   }
 }

@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.repartition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.api.repartition.PlanProgressView;
+import io.sandrift.volume.api.repartition.PlanRunRequest;
 import io.sandrift.volume.api.repartition.PlanRunView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
@@ -63,12 +64,9 @@ final class RepartitionRunCommand implements Runnable {
       throw shared.misuse(
           "give either --plan FILE or what to plan: --add, --remove or --rebalance");
     }
-    ObjectNode request = options.request();
-    if (plan != null) {
-      request = JsonNodeFactory.instance.objectNode();
-      request.set("plan", read(plan));
-    }
-    request.put("bytesPerSecond", rate.bytes());
+    PlanRunRequest request =
+        new PlanRunRequest(
+            plan == null ? MissingNode.getInstance() : read(plan), rate.bytes(), options.request());
     AdminClient client = shared.connect();
     Answer<PlanRunView> begun = client.post(RepartitionCommand.PLANS, request, PlanRunView.class);
     if (!watch) {

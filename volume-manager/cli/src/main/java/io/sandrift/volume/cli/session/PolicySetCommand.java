@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.sessions.PolicyRequest;
 import io.sandrift.volume.api.sessions.PolicyView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
@@ -10,6 +9,7 @@ import io.sandrift.volume.cli.UnusedClassWarning;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,12 +54,9 @@ final class PolicySetCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("policy", policy);
-    if (!link.isEmpty()) {
-      body.put("link", link);
-    }
-    ObjectNode values = body.putObject("parameters");
-    parameters.forEach(values::put);
+    PolicyRequest body =
+        new PolicyRequest(
+            policy, link.isEmpty() ? Optional.empty() : Optional.of(link), parameters);
     shared.print(
         shared
             .connect()

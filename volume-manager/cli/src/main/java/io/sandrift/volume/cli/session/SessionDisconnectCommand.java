@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.sessions.EndedSessionView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
@@ -32,7 +32,7 @@ final class SessionDisconnectCommand implements Runnable {
   public void run() {
     String path = SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/disconnect";
     shared.print(
-        shared.connect().post(path, JsonNodeFactory.instance.objectNode(), EndedSessionView.class),
+        shared.connect().post(path, ApiRequest.EMPTY, EndedSessionView.class),
         SessionDisconnectCommand::table);
   }
 

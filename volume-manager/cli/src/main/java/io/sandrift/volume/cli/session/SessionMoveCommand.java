@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.session;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.sessions.MoveRequest;
 import io.sandrift.volume.api.sessions.SessionView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
@@ -47,7 +47,7 @@ final class SessionMoveCommand implements Runnable {
             .connect()
             .post(
                 SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/move",
-                JsonNodeFactory.instance.objectNode().put("to", to).put("reason", reason),
+                new MoveRequest(to, reason),
                 SessionView.class);
     shared.print(answer, SessionViews::one);
   }

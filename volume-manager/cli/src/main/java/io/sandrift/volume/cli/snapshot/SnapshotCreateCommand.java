@@ -1,8 +1,7 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.api.snapshots.SnapshotList;
+import io.sandrift.volume.api.snapshots.SnapshotRequest;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
@@ -47,8 +46,9 @@ final class SnapshotCreateCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), labels);
-    names.stream().map(SnapshotName::toString).forEach(request.putArray("names")::add);
+    SnapshotRequest request =
+        new SnapshotRequest(
+            names.stream().map(SnapshotName::toString).toList(), LabelArguments.ifAny(labels));
     shared.print(
         shared.connect().post(SnapshotCommand.SNAPSHOTS, request, SnapshotList.class),
         SnapshotViews::brief);

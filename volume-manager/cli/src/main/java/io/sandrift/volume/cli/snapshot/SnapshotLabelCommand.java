@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.LabelsRequest;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.LabelArguments;
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ final class SnapshotLabelCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
+    LabelsRequest request = new LabelsRequest(LabelArguments.changes(changes));
     shared.print(
         shared.connect().put(snapshot.path() + "/labels", request, SnapshotView.class),
         SnapshotViews::one);

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.Answer;
 import picocli.CommandLine.Command;
@@ -29,12 +29,7 @@ final class SnapshotPublishCommand implements Runnable {
   @Override
   public void run() {
     Answer<SnapshotView> published =
-        shared
-            .connect()
-            .put(
-                snapshot.path() + "/target",
-                JsonNodeFactory.instance.objectNode(),
-                SnapshotView.class);
+        shared.connect().put(snapshot.path() + "/target", ApiRequest.EMPTY, SnapshotView.class);
     shared.print(published, SnapshotViews::one);
   }
 }

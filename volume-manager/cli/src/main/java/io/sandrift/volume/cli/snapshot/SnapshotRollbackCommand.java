@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.snapshot;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.snapshots.RollbackView;
 import io.sandrift.volume.api.snapshots.SnapshotView;
 import io.sandrift.volume.cli.Answer;
@@ -70,7 +70,7 @@ final class SnapshotRollbackCommand implements Runnable {
                     + force
                     + (acceptsLoss ? "&acceptLoss=true" : "")
                     + (dropsStateBefore ? "&keep=false" : ""),
-                JsonNodeFactory.instance.objectNode(),
+                ApiRequest.EMPTY,
                 RollbackView.class);
     SnapshotView before = answer.value().before();
     shared.printResult(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.snapshots.SnapshotScheduleList;
 import io.sandrift.volume.api.snapshots.SnapshotScheduleView;
 import io.sandrift.volume.catalog.VolumeName;
@@ -104,7 +105,9 @@ final class SnapshotScheduleCommand implements Runnable {
       schedule.put("every", intervals.get(i).toString()).put("keep", counts.get(i));
       wanted.add(start.addTo(schedule));
     }
-    print(shared, server.put(path(volume), body, SnapshotScheduleList.class));
+    print(
+        shared,
+        server.put(path(volume), new ApiRequest.Verbatim(body), SnapshotScheduleList.class));
   }
 
   private static String path(@Nullable VolumeName volume) {

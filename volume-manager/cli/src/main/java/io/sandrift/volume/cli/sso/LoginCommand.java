@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.sso;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.sso.DeviceLoginView;
+import io.sandrift.volume.api.sso.DeviceTokenRequest;
 import io.sandrift.volume.api.sso.LoginResultView;
 import io.sandrift.volume.api.sso.SignInView;
 import io.sandrift.volume.cli.AdminClient;
@@ -53,9 +54,7 @@ public final class LoginCommand implements Runnable {
     LoginFile file = options.loginFile(server);
     file.prepare();
     DeviceLoginView begun =
-        server
-            .post("/v1/login/device", JsonNodeFactory.instance.objectNode(), DeviceLoginView.class)
-            .value();
+        server.post("/v1/login/device", ApiRequest.EMPTY, DeviceLoginView.class).value();
     shared.note("Open %s and enter %s.".formatted(begun.url(), begun.userCode()));
     LoginResultView result = await(server, begun);
     SignInView signIn = Objects.requireNonNull(result.signIn());
@@ -114,10 +113,7 @@ public final class LoginCommand implements Runnable {
   private static LoginResultView poll(AdminClient server, String ticket) {
     try {
       return server
-          .post(
-              "/v1/login/device/token",
-              JsonNodeFactory.instance.objectNode().put("ticket", ticket),
-              LoginResultView.class)
+          .post("/v1/login/device/token", new DeviceTokenRequest(ticket), LoginResultView.class)
           .value();
     } catch (CommandFailure e) {
       if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 429) {

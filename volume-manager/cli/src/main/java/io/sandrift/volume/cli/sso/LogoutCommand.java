@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.sso;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.CommandFailure;
@@ -40,7 +40,7 @@ public final class LogoutCommand implements Runnable {
   /** Ends the sign-in whose token the client sends. Returns false if it had ended before. */
   static boolean end(AdminClient signedIn) {
     try {
-      signedIn.post("/v1/logout", JsonNodeFactory.instance.objectNode());
+      signedIn.post("/v1/logout", ApiRequest.EMPTY);
       return true;
     } catch (CommandFailure e) {
       if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 401) {

@@ -1,8 +1,7 @@
 package io.sandrift.volume.cli.sso;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.api.AnswerJson;
+import io.sandrift.volume.api.sso.EndSignInsRequest;
 import io.sandrift.volume.api.sso.SignInList;
 import io.sandrift.volume.api.sso.SignInView;
 import io.sandrift.volume.cli.AdminClient;
@@ -53,7 +52,7 @@ final class SsoEndCommand implements Runnable {
     // The caller's own sign-in must work until the others have ended, so one request ends all.
     server.post(
         SsoCommand.SIGN_INS + "/end",
-        JsonNodeFactory.instance.objectNode().set("ids", ids(chosen)));
+        new EndSignInsRequest(chosen.stream().map(SignInView::id).toList()));
     SignInList ended = new SignInList(chosen, chosen.size(), null);
     shared.print(AnswerJson.write(ended), () -> SsoListCommand.table(ended));
     if (shared.isTable()) {
@@ -66,11 +65,5 @@ final class SsoEndCommand implements Runnable {
     return signIn.subject().equals(who)
         || signIn.name().equalsIgnoreCase(who)
         || signIn.name().equalsIgnoreCase("sso:" + who);
-  }
-
-  private static ArrayNode ids(List<SignInView> signIns) {
-    ArrayNode ids = JsonNodeFactory.instance.arrayNode();
-    signIns.forEach(each -> ids.add(each.id()));
-    return ids;
   }
 }

@@ -1,8 +1,6 @@
 package io.sandrift.volume.cli.sso;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.sso.SsoRequest;
 import io.sandrift.volume.api.sso.SsoView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
@@ -15,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,7 +111,7 @@ final class SsoSetCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode body = body();
+    SsoRequest body = body();
     Answer<SsoView> answer = shared.connect().put(SsoCommand.SSO, body, SsoView.class);
     shared.print(answer, SsoCommand::table);
     SsoView.Settings settings = answer.value().settings();
@@ -123,41 +122,29 @@ final class SsoSetCommand implements Runnable {
     }
   }
 
-  private ObjectNode body() {
+  private SsoRequest body() {
     if (forgetsSecret && secretFile != null) {
       throw shared.misuse("give either --client-secret-file or --no-client-secret");
     }
-    ObjectNode body =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("issuer", issuer)
-            .put("clientId", clientId)
-            .put("claim", claim)
-            .put("deviceFlow", deviceFlow == null ? null : (Boolean) (deviceFlow == Switch.on));
+    List<SsoRequest.Rule> rules = new ArrayList<>();
+    groups.forEach(text -> rules.add(rule(text, /* isEmail= */ false)));
+    emails.forEach(text -> rules.add(rule(text, /* isEmail= */ true)));
     try {
-      body.put("clientSecret", secretFile == null ? null : SecretFile.newSecret(secretFile))
-          .put("authority", authority == null ? null : TextFile.read(authority));
+      String secret = secretFile == null ? null : SecretFile.newSecret(secretFile);
+      return new SsoRequest(
+          Optional.ofNullable(issuer),
+          Optional.ofNullable(clientId),
+          forgetsSecret ? "" : secret,
+          Optional.ofNullable(authority == null ? null : TextFile.read(authority)),
+          Optional.ofNullable(claim),
+          rules.isEmpty() ? null : rules,
+          scopes.isEmpty() ? null : scopes.stream().filter(scope -> !scope.isEmpty()).toList(),
+          redirects.isEmpty() ? null : redirects,
+          Optional.ofNullable(deviceFlow).map(Switch.on::equals),
+          Optional.ofNullable(lifetime).map(this::seconds));
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }
-    if (forgetsSecret) {
-      body.put("clientSecret", "");
-    }
-    if (lifetime != null) {
-      body.put("lifetimeSeconds", seconds(lifetime));
-    }
-    if (!groups.isEmpty() || !emails.isEmpty()) {
-      ArrayNode rules = body.putArray("roles");
-      groups.forEach(text -> addRule(rules, "group", text));
-      emails.forEach(text -> addRule(rules, "email", text));
-    }
-    if (!scopes.isEmpty()) {
-      scopes.stream().filter(scope -> !scope.isEmpty()).forEach(body.putArray("scopes")::add);
-    }
-    if (!redirects.isEmpty()) {
-      redirects.forEach(body.putArray("redirects")::add);
-    }
-    return body.removeNulls();
   }
 
   private long seconds(String typed) {
@@ -168,13 +155,16 @@ final class SsoSetCommand implements Runnable {
     }
   }
 
-  private void addRule(ArrayNode rules, String field, String text) {
+  private SsoRequest.Rule rule(String text, boolean isEmail) {
     String[] parts = text.split("=", 2);
     if (parts.length < 2) {
       throw shared.misuse(
           "'%s' names no role; write --role admin=GROUP, or --email viewer=ADDRESS"
               .formatted(text));
     }
-    rules.addObject().put("role", parts[0]).put(field, parts[1]);
+    Optional<String> whom = Optional.of(parts[1]);
+    return isEmail
+        ? new SsoRequest.Rule(parts[0], Optional.empty(), whom)
+        : new SsoRequest.Rule(parts[0], whom, Optional.empty());
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.PropertyValues;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 import io.sandrift.volume.cli.TextConverter;
@@ -66,7 +67,7 @@ final class PropertyOptions {
   }
 
   /** Only the properties that the user has given. */
-  static ObjectNode asked(CommandSpec command) {
+  static PropertyValues asked(CommandSpec command) {
     ObjectNode asked = JsonNodeFactory.instance.objectNode();
     for (VolumeProperty property : VolumeProperties.ALL) {
       Object value =
@@ -77,7 +78,7 @@ final class PropertyOptions {
         asked.set(property.field(), said);
       }
     }
-    return asked;
+    return PropertyValues.of(VolumeProperties.ALL, asked);
   }
 
   /** {@code Stripe unit} is {@code --stripe-unit}. */
@@ -96,9 +97,8 @@ final class PropertyOptions {
           .fallbackValue("true")
           .description(property.description() + ".");
     }
-    String form = property.schema().path("pattern").asText().replaceAll("[$()^]", "");
-    if (form.matches("[a-z|-]+")) {
-      option.completionCandidates(List.of(form.split("\\|")));
+    if (!property.choices().isEmpty()) {
+      option.completionCandidates(property.choices());
     }
     boolean hasNoDefault = property.byDefault().isEmpty();
     return option

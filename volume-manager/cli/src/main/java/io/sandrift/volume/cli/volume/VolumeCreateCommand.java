@@ -1,10 +1,12 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.api.PropertyValues;
 import io.sandrift.volume.api.access.AccessView;
 import io.sandrift.volume.api.operations.OperationState;
 import io.sandrift.volume.api.operations.OperationView;
 import io.sandrift.volume.api.snapshots.SnapshotView;
+import io.sandrift.volume.api.volumes.VolumeRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeName;
@@ -159,28 +161,30 @@ final class VolumeCreateCommand implements Runnable {
     return volume;
   }
 
-  private ObjectNode request(AdminClient server) {
+  private VolumeRequest request(AdminClient server) {
     if (name == null) {
       throw new IllegalStateException("picocli requires it");
     }
-    ObjectNode request = LabelArguments.addTo(PropertyOptions.asked(shared.command()), labels);
-    if (from == null && !request.has("sizeBytes")) {
+    PropertyValues properties = PropertyOptions.asked(shared.command());
+    JsonNode givenLabels = LabelArguments.ifAny(labels);
+    if (from == null && !properties.has(VolumeProperties.SIZE)) {
       throw shared.misuse("Missing required option: '--size=SIZE', or '--from=VOLUME:NAME'");
     }
-    if (request.has("sizeBytes")) {
-      check(name, request, request.path("blockBytes").asInt(usualBlockBytes(server)));
+    if (properties.has(VolumeProperties.SIZE)) {
+      properties =
+          checked(
+              name,
+              properties,
+              properties.get(VolumeProperties.BLOCK_SIZE).asInt(usualBlockBytes(server)));
     }
-    request.put("name", name.value());
-    if (isIndependent) {
-      request.put("independent", true);
-    }
-    if (acceptsLoss) {
-      request.put("acceptLoss", true);
-    }
-    if (from != null) {
-      request.put("from", from);
-    }
-    return open ? request.put("open", true) : request;
+    return new VolumeRequest(
+        name.value(),
+        properties,
+        givenLabels,
+        open ? Boolean.TRUE : null,
+        from,
+        isIndependent,
+        acceptsLoss);
   }
 
   private int usualBlockBytes(AdminClient server) {
@@ -209,13 +213,15 @@ final class VolumeCreateCommand implements Runnable {
   }
 
   /** Rounds the size up to whole blocks, and reports a mistake even when no server runs. */
-  private void check(VolumeName name, ObjectNode request, int blockBytes) {
+  private PropertyValues checked(VolumeName name, PropertyValues asked, int blockBytes) {
     try {
-      if (blockBytes > 0) {
-        ByteSize size = new ByteSize(request.path("sizeBytes").asLong());
-        request.put("sizeBytes", size.roundedUpTo(blockBytes).bytes());
-      }
-      VolumeProperties.read(name, request);
+      ByteSize size = new ByteSize(asked.get(VolumeProperties.SIZE).asLong());
+      PropertyValues rounded =
+          blockBytes > 0
+              ? asked.with(VolumeProperties.SIZE, size.roundedUpTo(blockBytes).bytes())
+              : asked;
+      VolumeProperties.read(name, rounded.json());
+      return rounded;
     } catch (IllegalArgumentException e) {
       throw new ParameterException(
           shared.command().commandLine(), String.valueOf(e.getMessage()), e);

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.PropertyValues;
+import io.sandrift.volume.api.volumes.VolumeChangeRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.LabelArguments;
@@ -39,7 +39,8 @@ final class VolumeLabelCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
+    VolumeChangeRequest request =
+        new VolumeChangeRequest(PropertyValues.NONE, LabelArguments.changes(changes));
     Answer<VolumeView> volume =
         shared.connect().put(name.path() + "/properties", request, VolumeView.class);
     shared.print(volume, VolumeViews::one);

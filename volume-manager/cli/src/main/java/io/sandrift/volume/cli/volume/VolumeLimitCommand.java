@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.PropertyValues;
 import io.sandrift.volume.api.volumes.ClassLimitsList;
 import io.sandrift.volume.api.volumes.ClassLimitsView;
+import io.sandrift.volume.api.volumes.LimitsRequest;
 import io.sandrift.volume.api.volumes.VolumeLimitsView;
 import io.sandrift.volume.catalog.Limits;
 import io.sandrift.volume.catalog.VolumeName;
@@ -65,9 +66,9 @@ final class VolumeLimitCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode changes = PropertyOptions.asked(shared.command());
+    PropertyValues changes = PropertyOptions.asked(shared.command());
     if (clears) {
-      changes = Limits.NONE.json().setAll(changes);
+      changes = PropertyValues.of(VolumeProperties.LIMITS, Limits.NONE.json()).with(changes);
     }
     if (name != null && serviceClass == null) {
       Answer<VolumeLimitsView> volume =
@@ -92,10 +93,10 @@ final class VolumeLimitCommand implements Runnable {
     }
   }
 
-  private <T extends Record> Answer<T> send(String path, ObjectNode changes, Class<T> type) {
+  private <T extends Record> Answer<T> send(String path, PropertyValues changes, Class<T> type) {
     return changes.isEmpty()
         ? shared.connect().get(path, type)
-        : shared.connect().put(path, changes, type);
+        : shared.connect().put(path, new LimitsRequest(changes), type);
   }
 
   private String checked(String text) {

@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.NameArgument;
@@ -26,8 +26,7 @@ final class VolumeProtectCommand implements Runnable {
   @Override
   public void run() {
     String path = name.path() + "/protection";
-    Answer<VolumeView> volume =
-        shared.connect().put(path, JsonNodeFactory.instance.objectNode(), VolumeView.class);
+    Answer<VolumeView> volume = shared.connect().put(path, ApiRequest.EMPTY, VolumeView.class);
     shared.print(
         volume,
         any -> TextTable.headed("Volume '" + name + "' is protected from deletion and rollback."));

@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.VolumeRecoveryRequest;
 import io.sandrift.volume.api.volumes.VolumeRecoveryView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
@@ -87,13 +86,8 @@ final class VolumeRecoverCommand implements Runnable {
       throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.obstacle()));
     }
     confirm();
-    ObjectNode request =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("from", from)
-            .put("acceptLoss", true)
-            .put("fingerprint", preview.fingerprint());
-    off.forEach(request.putArray("isOff")::add);
+    VolumeRecoveryRequest request =
+        new VolumeRecoveryRequest(from, off, /* acceptLoss= */ true, preview.fingerprint());
     VolumeRecoveryView done = client.post(path, request, VolumeRecoveryView.class).value();
     int taken = done.taken();
     int left = done.partitions().size() - taken;

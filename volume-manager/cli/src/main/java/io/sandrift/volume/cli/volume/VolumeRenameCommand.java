@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.api.volumes.RenameRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminMixin;
@@ -47,7 +47,7 @@ final class VolumeRenameCommand implements Runnable {
             .connect()
             .put(
                 name.path() + "/name",
-                JsonNodeFactory.instance.objectNode().put("name", String.valueOf(newName)),
+                new RenameRequest(String.valueOf(newName)),
                 VolumeView.class);
     shared.print(
         volume,

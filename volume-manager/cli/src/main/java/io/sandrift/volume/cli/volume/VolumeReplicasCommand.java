@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.api.volumes.RedundancyView;
 import io.sandrift.volume.api.volumes.RelativesView;
+import io.sandrift.volume.api.volumes.VolumeChangeRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
+import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
@@ -79,7 +80,7 @@ final class VolumeReplicasCommand implements Runnable {
     Answer<VolumeView> changed =
         client.put(
             path + "/properties",
-            JsonNodeFactory.instance.objectNode().put("replicas", replicas),
+            VolumeChangeRequest.of(VolumeProperties.REPLICAS, replicas),
             VolumeView.class);
     Warnings.print(changed.value().warnings(), shared.format(), shared.err());
     RelativesView relatives = changed.value().family().relatives();

@@ -1,10 +1,11 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.api.volumes.PropertiesView;
+import io.sandrift.volume.api.volumes.VolumeChangeRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.NewSize;
+import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
@@ -58,7 +59,7 @@ final class VolumeResizeCommand implements Runnable {
     Answer<VolumeView> volume =
         server.put(
             path + "/properties",
-            JsonNodeFactory.instance.objectNode().put("sizeBytes", wanted.bytes()),
+            VolumeChangeRequest.of(VolumeProperties.SIZE, wanted.bytes()),
             VolumeView.class);
     shared.print(volume, VolumeViews::one);
     Warnings.print(volume.value().warnings(), shared.format(), shared.err());

@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.volumes.TrashRestoreRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminMixin;
@@ -55,10 +54,7 @@ final class VolumeRestoreCommand implements Runnable {
     if ((name == null) == (id == null)) {
       throw shared.misuse("give either NAME or --id");
     }
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
-    if (newName != null) {
-      request.put("as", newName.value());
-    }
+    TrashRestoreRequest request = new TrashRestoreRequest(newName == null ? null : newName.value());
     Answer<VolumeView> volume =
         shared
             .connect()

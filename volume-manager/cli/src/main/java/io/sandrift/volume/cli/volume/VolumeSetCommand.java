@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.api.PropertyValues;
+import io.sandrift.volume.api.volumes.VolumeChangeRequest;
 import io.sandrift.volume.api.volumes.VolumeView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
@@ -36,7 +37,7 @@ final class VolumeSetCommand implements Runnable {
 
   @Override
   public void run() {
-    ObjectNode changes = PropertyOptions.asked(shared.command());
+    PropertyValues changes = PropertyOptions.asked(shared.command());
     if (changes.isEmpty()) {
       throw shared.misuse(
           "say what to change: "
@@ -45,7 +46,9 @@ final class VolumeSetCommand implements Runnable {
                   .collect(Collectors.joining(", ")));
     }
     Answer<VolumeView> volume =
-        shared.connect().put(name.path() + "/properties", changes, VolumeView.class);
+        shared
+            .connect()
+            .put(name.path() + "/properties", VolumeChangeRequest.of(changes), VolumeView.class);
     shared.print(volume, VolumeViews::one);
     Warnings.print(volume.value().warnings(), shared.format(), shared.err());
   }

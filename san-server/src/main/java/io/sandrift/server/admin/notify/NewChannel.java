@@ -8,6 +8,7 @@ import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.transport.Mail;
 import io.sandrift.server.monitoring.notify.transport.Syslog;
 import io.sandrift.server.monitoring.notify.transport.Webhook;
+import io.sandrift.volume.api.notify.ChannelRequest;
 import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -16,13 +17,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
- * Parses and validates the body of a request that adds a notification channel. The audit log
- * recognises the secrets in that body by their field names, and hides them.
+ * Checks the request that adds a notification channel, and makes the channel. The audit log
+ * recognises the secrets in its body by their field names, and hides them.
  */
-final class ChannelRequest {
+final class NewChannel {
   private static final List<String> COMMON = List.of("name", "kind", "authority");
   private static final Map<Channel.Kind, List<String>> OWN =
       Map.of(
@@ -36,19 +36,15 @@ final class ChannelRequest {
   private static final long MAX_SECONDS = Duration.ofDays(1).toSeconds();
   private static final int MAX_PASSWORD_CHARACTERS = 1000;
 
-  private ChannelRequest() {}
+  private NewChannel() {}
 
   /**
    * @throws Problem 422 naming what is wrong
    */
   static Channel read(Exchange exchange, ChannelSender sender, Instant now) {
-    RequestBody body =
-        exchange.body(
-            Stream.concat(COMMON.stream(), OWN.values().stream().flatMap(List::stream))
-                .distinct()
-                .toArray(String[]::new));
-    Channel.Kind kind = choice(body, "kind", Channel.Kind.class);
-    for (var field : body.object().properties()) {
+    ChannelRequest body = exchange.body(ChannelRequest.class);
+    Channel.Kind kind = choice(body.kind(), "kind", Channel.Kind.class);
+    for (var field : body.json().properties()) {
       if (!COMMON.contains(field.getKey())
           && !OWN.getOrDefault(kind, List.of()).contains(field.getKey())) {
         throw new Problem(
@@ -64,16 +60,17 @@ final class ChannelRequest {
   }
 
   private static Channel channel(
-      RequestBody body, Channel.Kind kind, ChannelSender sender, Instant now) {
-    String name = body.text("name");
-    String authority = body.text("authority", "");
+      ChannelRequest body, Channel.Kind kind, ChannelSender sender, Instant now) {
+    String name = body.name();
+    String authority = body.authority();
     CertificateAuthorities.context(authority).getSocketFactory();
     Channel.Smtp smtp = kind == Channel.Kind.MAIL ? smtp(body) : null;
     String secret =
         switch (kind) {
-          case MAIL -> body.text("password", "");
+          case MAIL -> body.password().orElse("");
           case SYSLOG -> "";
-          case WEBHOOK, HEARTBEAT, AUDIT_WEBHOOK -> body.text("secretUrl").strip();
+          case WEBHOOK, HEARTBEAT, AUDIT_WEBHOOK ->
+              RequestBody.required(body.secretUrl().orElse(null), "secretUrl").strip();
         };
     return new Channel(
         name,
@@ -84,17 +81,17 @@ final class ChannelRequest {
             : kind == Channel.Kind.SYSLOG ? syslog(body, authority) : new Webhook(secret).origin(),
         sender.seal(name, secret),
         authority,
-        body.text("label", "Sandrift"),
-        body.bool("onlyCritical", false),
-        body.has("format")
-            ? choice(body, "format", Channel.Format.class)
+        body.label().orElse("Sandrift"),
+        body.onlyCritical().orElse(false),
+        body.format() != null
+            ? choice(body.format(), "format", Channel.Format.class)
             : defaultFormat(smtp == null ? secret : ""),
         kind == Channel.Kind.HEARTBEAT ? everySeconds(body) : 0,
         smtp);
   }
 
-  private static String syslog(RequestBody body, String authority) {
-    Syslog receiver = new Syslog(body.text("address"));
+  private static String syslog(ChannelRequest body, String authority) {
+    Syslog receiver = new Syslog(RequestBody.required(body.address().orElse(null), "address"));
     if (!receiver.usesTls() && !authority.isEmpty()) {
       throw new IllegalArgumentException("tcp:// has no TLS, and so no authority; use tls://");
     }
@@ -112,9 +109,9 @@ final class ChannelRequest {
         : Channel.Format.JSON;
   }
 
-  private static Channel.Smtp smtp(RequestBody body) {
-    String user = body.text("user", "");
-    String password = body.text("password", "");
+  private static Channel.Smtp smtp(ChannelRequest body) {
+    String user = body.user().orElse("");
+    String password = body.password().orElse("");
     if (user.isEmpty() != password.isEmpty() || password.length() > MAX_PASSWORD_CHARACTERS) {
       throw new IllegalArgumentException(
           "give a user and a password of at most "
@@ -122,15 +119,15 @@ final class ChannelRequest {
               + " characters, or neither");
     }
     return Mail.smtp(
-        body.text("smtp"),
-        body.has("tls") ? choice(body, "tls", Channel.Tls.class) : null,
+        RequestBody.required(body.smtp().orElse(null), "smtp"),
+        body.tls() != null ? choice(body.tls(), "tls", Channel.Tls.class) : null,
         user,
-        body.text("from"),
-        body.texts("to"));
+        RequestBody.required(body.from().orElse(null), "from"),
+        body.to().orElse(List.of()));
   }
 
-  private static long everySeconds(RequestBody body) {
-    long seconds = body.integer("everySeconds", 60);
+  private static long everySeconds(ChannelRequest body) {
+    long seconds = body.everySeconds().orElse(60L);
     if (seconds < MIN_SECONDS || seconds > MAX_SECONDS) {
       throw new IllegalArgumentException(
           "a heartbeat every " + seconds + " s is out of range; expected 10s to 1d");
@@ -138,8 +135,7 @@ final class ChannelRequest {
     return seconds;
   }
 
-  private static <E extends Enum<E>> E choice(RequestBody body, String field, Class<E> type) {
-    String text = body.text(field);
+  private static <E extends Enum<E>> E choice(String text, String field, Class<E> type) {
     List<E> all = List.of(type.getEnumConstants());
     return all.stream()
         .filter(each -> word(each).equalsIgnoreCase(text))
@@ -151,7 +147,7 @@ final class ChannelRequest {
                     "field '"
                         + field
                         + "' is none of "
-                        + Words.listed(all.stream().map(ChannelRequest::word).toList())));
+                        + Words.listed(all.stream().map(NewChannel::word).toList())));
   }
 
   /** As the API writes a choice. */

@@ -1,0 +1,6 @@
+package io.sandrift.volume.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** Sets and removes labels of a volume or a snapshot. */
+public record LabelsRequest(@Schema(required = true) JsonNode labels) implements ApiRequest {}

@@ -1,0 +1,7 @@
+package io.sandrift.volume.api.access;
+
+import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.Default;
+
+/** Asks for a pass to copy a volume. */
+public record PassRequest(@Default("") String initiator) implements ApiRequest {}

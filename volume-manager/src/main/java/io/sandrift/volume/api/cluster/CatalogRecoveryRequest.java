@@ -1,0 +1,8 @@
+package io.sandrift.volume.api.cluster;
+
+import io.sandrift.volume.api.ApiRequest;
+import java.util.List;
+
+/** Recovers the catalog, or stops waiting for servers that are off. */
+public record CatalogRecoveryRequest(List<String> isOff, boolean acceptLoss)
+    implements ApiRequest {}
