@@ -126,4 +126,43 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>openapi</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.main.skip}</skip>
+              <target>
+                <java classname="io.sandrift.server.admin.openapi.OpenApiGenerator" classpathref="maven.compile.classpath" failonerror="true" fork="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.basedir}/src/main/openapi"/>
+                  <arg file="${project.build.outputDirectory}"/>
+                  <arg file="${project.basedir}/../volume-manager/src/main/java"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <!-- Only the build runs the generator. -->
+            <exclude>io/sandrift/server/admin/openapi/**</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -2,7 +2,7 @@ package io.sandrift.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
@@ -566,11 +566,11 @@ class ManifestsTest {
 
   /** What the API answers, as its resources describe it. */
   private static String described() throws Exception {
-    Path descriptions = Path.of("../san-server/src/main/resources/io/sandrift/server/admin");
+    Path descriptions = Path.of("../san-server/src/main/openapi");
     StringBuilder paths = new StringBuilder();
     try (Stream<Path> files = Files.walk(descriptions)) {
-      for (Path file : files.filter(name -> name.toString().endsWith(".openapi.json")).toList()) {
-        paths.append(new ObjectMapper().readTree(file.toFile()).path("paths"));
+      for (Path file : files.filter(name -> name.toString().endsWith(".yaml")).toList()) {
+        paths.append(new YAMLMapper().readTree(file.toFile()).path("paths"));
       }
     }
     return paths.toString();

@@ -76,7 +76,7 @@ record AdminRequests(HostPort admin) {
             /* diskClass= */ null,
             /* allowPlain= */ false);
     call(client -> client.post("/v1/disks", request));
-    call(client -> client.post("/v1/disks/" + server + "/data-dir/drain", ApiRequest.EMPTY));
+    call(client -> client.post("/v1/disks/" + server + "/data-dir/drain", ApiRequest.empty()));
   }
 
   /**

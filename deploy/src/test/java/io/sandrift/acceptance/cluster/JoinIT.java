@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
@@ -16,6 +15,9 @@ import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.volume.api.access.AttachmentRequest;
+import io.sandrift.volume.api.access.PassRequest;
+import io.sandrift.volume.api.access.PassView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.LocalServerLookup;
@@ -109,7 +111,7 @@ class JoinIT {
         AdminClient.trusting(made.cluster().servers().get(0), made.bearer(), made.cluster().tls())
             .put(
                 "/v1/volumes/demo/attachments/host",
-                Json.MAPPER.createObjectNode().put("secret", "x".repeat(16)));
+                new AttachmentRequest(true, false, "x".repeat(16)));
       } else {
         a.admin(command);
       }
@@ -286,17 +288,14 @@ class JoinIT {
 
   /** Asks for a pass to copy the volume, or renews the one of that name. Returns its name. */
   private static String pass(LoopbackMachine machine, String initiator) {
-    ObjectNode request = Json.MAPPER.createObjectNode();
     return LocalServerLookup.connect(
             new LocalServer(
                 "https://" + machine.address + ":8480",
                 machine.cluster.resolve("authority.pem").toString(),
                 machine.cluster.resolve("admin-token").toString()))
-        .post(
-            "/v1/volumes/db/access/pass",
-            initiator.isEmpty() ? request : request.put("initiator", initiator))
-        .path("initiator")
-        .asText();
+        .post("/v1/volumes/db/access/pass", new PassRequest(initiator), PassView.class)
+        .value()
+        .initiator();
   }
 
   private static void eventually(ThrowingRunnable check) {

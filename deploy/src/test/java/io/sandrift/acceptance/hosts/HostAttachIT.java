@@ -349,7 +349,7 @@ class HostAttachIT {
     // While the token lasts, this request is refused for its lack of a secret.
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() -> status(() -> host.put(attachments() + "/h", ApiRequest.EMPTY)) == 401);
+        .until(() -> status(() -> host.put(attachments() + "/h", ApiRequest.empty())) == 401);
   }
 
   @Test
@@ -397,10 +397,19 @@ class HostAttachIT {
     assertThat(host.get(attachments()).findValuesAsText("host"))
         .containsExactly(attachedHosts().get(0));
     assertThat(status(() -> host.delete(attachments() + "/other"))).isEqualTo(401);
-    assertThat(status(() -> host.put(attachments() + "/more", ApiRequest.EMPTY))).isEqualTo(401);
+    assertThat(status(() -> host.put(attachments() + "/more", ApiRequest.empty()))).isEqualTo(401);
     assertThat(status(() -> host.delete("/v1/volumes/" + volume))).isEqualTo(401);
-    assertThat(status(() -> host.put(own, same.deepCopy().put("exclusive", true)))).isEqualTo(403);
-    assertThat(status(() -> host.put(own, same.deepCopy().put("secret", "x".repeat(16)))))
+    assertThat(
+            status(
+                () ->
+                    host.put(own, new ApiRequest.Verbatim(same.deepCopy().put("exclusive", true)))))
+        .isEqualTo(403);
+    assertThat(
+            status(
+                () ->
+                    host.put(
+                        own,
+                        new ApiRequest.Verbatim(same.deepCopy().put("secret", "x".repeat(16))))))
         .isEqualTo(403);
   }
 

@@ -25,14 +25,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 public interface ApiRequest {
 
   /** The body without fields. */
-  ApiRequest EMPTY = new Empty();
+  static ApiRequest empty() {
+    return new Empty();
+  }
 
   /** The JSON, without the fields that mean the same if they are absent. */
   default ObjectNode json() {
     return RequestField.write(this);
   }
 
-  /** See {@link #EMPTY}. */
+  /** See {@link #empty}. */
   record Empty() implements ApiRequest {}
 
   /**

@@ -6,4 +6,8 @@ package io.sandrift.volume.api;
  * @param type a name for programs
  * @param detail what is wrong, and what to do
  */
-public record ProblemView(String type, String title, int status, String detail) {}
+public record ProblemView(
+    @Schema(example = "urn:sandrift:problem:not-found") String type,
+    String title,
+    int status,
+    String detail) {}

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 
 /**
  * What the OpenAPI document says of a field, beyond its type and its record's comment. It only
- * describes; the code that uses a value checks it. For a list or a map, all but {@link #required},
- * {@link #example} and the limits of items apply to the elements.
+ * describes; the code that uses a value checks it. The keywords of strings and numbers apply to the
+ * elements of a list or a map, and so does a list's {@link #ref}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
@@ -30,7 +30,6 @@ public @interface Schema {
 
   String pattern() default "";
 
-  /** A string, or a list in JSON. */
   String example() default "";
 
   long minimum() default Long.MIN_VALUE;

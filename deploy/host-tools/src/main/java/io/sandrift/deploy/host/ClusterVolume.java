@@ -114,7 +114,7 @@ final class ClusterVolume {
 
   void setPublished(String snapshot, boolean isPublished) {
     String target = "/v1/snapshots/" + snapshot + "/target";
-    ask(server -> isPublished ? server.put(target, ApiRequest.EMPTY) : server.delete(target));
+    ask(server -> isPublished ? server.put(target, ApiRequest.empty()) : server.delete(target));
   }
 
   /** A server whose answer was lost may have done what the next one refuses. */

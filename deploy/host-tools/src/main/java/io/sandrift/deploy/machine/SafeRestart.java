@@ -175,7 +175,7 @@ final class SafeRestart {
       client.delete(path + "/maintenance");
     }
     if (wasOnlyDrained()) {
-      client.post(path + "/drain", ApiRequest.EMPTY);
+      client.post(path + "/drain", ApiRequest.empty());
     }
   }
 

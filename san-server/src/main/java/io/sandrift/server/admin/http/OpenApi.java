@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminRoutes.Route;
@@ -17,9 +18,9 @@ import java.util.TreeSet;
 /**
  * Assembles the admin API's OpenAPI document, and checks that it matches the routes.
  *
- * <p>It merges the shared part ({@code openapi.json}: the header, the component {@code Problem},
- * and the parameters {@code after} and {@code limit}) with each resource's part. It adds each
- * operation's role from its route, and the errors that every operation may return.
+ * <p>It joins what the build has generated: the shared part, {@code openapi.json}, and the paths of
+ * this server's resources. It adds each operation's role from its route, and the errors that every
+ * operation may return.
  */
 final class OpenApi {
 
@@ -33,15 +34,14 @@ final class OpenApi {
    *     differ
    */
   static ObjectNode assemble(List<AdminResource> resources, List<Route> routes) {
-    ObjectNode document = read(OpenApi.class, "openapi.json");
+    if (!(read(OpenApi.class, "openapi.json") instanceof ObjectNode document)) {
+      throw new IllegalStateException("the build has not generated openapi.json");
+    }
     for (AdminResource resource : resources) {
       Class<?> type = resource.getClass();
-      ObjectNode part = read(type, type.getSimpleName() + ".openapi.json");
-      resource.describe(part);
+      JsonNode part = read(type, type.getSimpleName() + ".openapi.json");
+
       merge(document.withObject("/paths"), part.path("paths"), type);
-      for (var kind : part.path("components").properties()) {
-        merge(document.withObject("/components/" + kind.getKey()), kind.getValue(), type);
-      }
     }
     compare(document.path("paths"), routes);
     for (Route route : routes) {
@@ -122,17 +122,15 @@ final class OpenApi {
     }
     declared.removeAll(described);
     if (!declared.isEmpty()) {
-      throw new IllegalStateException("routes that no *.openapi.json describes: " + declared);
+      throw new IllegalStateException(
+          "routes that no file in src/main/openapi describes: " + declared);
     }
   }
 
-  private static ObjectNode read(Class<?> beside, String name) {
+  /** A missing node if there is no such file, as for a resource that has only pages. */
+  private static JsonNode read(Class<?> beside, String name) {
     try (InputStream stream = beside.getResourceAsStream(name)) {
-      if (stream == null) {
-        throw new IllegalStateException(
-            "there is no " + name + " beside " + beside.getName() + ", which describes its routes");
-      }
-      return (ObjectNode) Json.MAPPER.readTree(stream);
+      return stream == null ? MissingNode.getInstance() : Json.MAPPER.readTree(stream);
     } catch (IOException e) {
       throw new UncheckedIOException(name, e);
     }

@@ -13,10 +13,10 @@
  *       io.sandrift.server.admin.http.RouteRule}.
  *   <li>An endpoint reads and answers its {@link io.sandrift.server.admin.http.Exchange}, and
  *       throws {@link io.sandrift.server.admin.http.Problem} to refuse.
- *   <li>Describe it in {@code <SimpleName>.openapi.json} beside the class, in {@code
- *       src/main/resources}. An object that fits in 120 columns takes one line. Refusals and roles
- *       are added automatically. Begin the {@code summary} of a change with a short imperative
- *       clause: the dashboard's History shows it.
+ *   <li>Declare its requests and answers as records below {@code io.sandrift.volume.api}.
+ *   <li>List its operations in {@code <SimpleName>.yaml} below {@code src/main/openapi}, as {@code
+ *       OpenApiGenerator} describes. Schemas and roles are added automatically. Begin the {@code
+ *       summary} of a change with a short imperative clause: the dashboard's History shows it.
  *   <li>List it in {@code node.AdminResources}.
  *   <li>Add its command below {@code io.sandrift.volume.cli}, and regenerate {@code
  *       docs/commands.md} as {@code ReferencePagesTest} describes.

@@ -10,7 +10,7 @@ import io.sandrift.server.admin.query.AuditStatusQuery;
 import io.sandrift.server.monitoring.audit.forward.AuditCopySetting;
 import io.sandrift.volume.api.AnswerJson;
 import io.sandrift.volume.api.audit.AuditCopyRequest;
-import io.sandrift.volume.api.audit.AuditCopyView;
+import io.sandrift.volume.api.audit.AuditCopySettingView;
 
 /**
  * Serves {@code /v1/audit/status} and {@code /v1/audit/copy}: shows how far the audit logs are
@@ -40,9 +40,9 @@ public final class AuditStatusResource implements AdminResource {
     if (body.enabled() == null) {
       throw new Problem(422, "field 'enabled' is missing; give true or false");
     }
-    AuditCopyView wanted = new AuditCopyView(body.enabled());
+    AuditCopySettingView wanted = new AuditCopySettingView(body.enabled());
     zookeeper.require();
-    AuditCopyView before = new AuditCopyView(copy.isEnabled());
+    AuditCopySettingView before = new AuditCopySettingView(copy.isEnabled());
     copy.set(wanted.enabled());
     exchange.changed(AnswerJson.write(before), AnswerJson.write(wanted));
     exchange.answer(wanted);

@@ -25,7 +25,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.catalog.VolumeProperty;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
@@ -94,36 +93,6 @@ public final class VolumesResource implements AdminResource {
                     LabelsRequest.class,
                     body -> new VolumeChangeRequest(PropertyValues.NONE, body.labels())))
         .delete("/v1/volumes/{name}", Role.ADMIN.orPrefix(), this::delete);
-  }
-
-  /**
-   * Adds the volume properties to the API description. The catalog declares them, for the commands
-   * as well.
-   */
-  @Override
-  public void describe(ObjectNode part) {
-    ObjectNode schemas = part.withObject("/components/schemas");
-    for (VolumeProperty property : VolumeProperties.ALL) {
-      schemas.withObject("/VolumeSpec/properties").set(property.field(), forCreation(property));
-      schemas.withObject("/Volume/properties").set(property.field(), property.schema());
-    }
-    for (VolumeProperty property : VolumeProperties.LIMITS) {
-      schemas.withObject("/Limits/properties").set(property.field(), property.schema());
-    }
-    for (VolumeProperty property : VolumeProperties.CHANGEABLE) {
-      schemas.withObject("/LiveProperties/properties").set(property.field(), property.schema());
-    }
-  }
-
-  private static ObjectNode forCreation(VolumeProperty property) {
-    return property.byDefault().isEmpty()
-        ? property.schema()
-        : property
-            .schema()
-            .put(
-                "description",
-                "%s. Left out: a clone's is its origin's; otherwise %s"
-                    .formatted(property.description(), property.defaultInWords()));
   }
 
   private void list(Exchange exchange) {

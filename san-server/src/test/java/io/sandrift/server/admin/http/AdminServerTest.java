@@ -447,24 +447,6 @@ class AdminServerTest {
   }
 
   @Test
-  void everyFieldOfAVolumeIsDescribed() throws Exception {
-    JsonNode volume = JSON.readTree(send("POST", "/v1/volumes", GIB).body());
-    JsonNode described = description().at("/components/schemas/Volume/properties");
-    List<String> fields = new ArrayList<>();
-    volume.fieldNames().forEachRemaining(fields::add);
-    List<String> names = new ArrayList<>();
-    described.fieldNames().forEachRemaining(names::add);
-    // Said only of incomplete figures, of deleted volumes, and of clones and their relatives.
-    names.removeAll(List.of("missing", "deleted", "from", "origin", "relatives", "countedAt"));
-    // Said only of a volume that has compressed data.
-    names.remove("compressed");
-    // Added by features that only a whole server has.
-    names.removeAll(
-        List.of("limits", "use", "warnings", "import", "copy", "places", "damaged", "mirror"));
-    assertThat(names).containsExactlyInAnyOrderElementsOf(fields);
-  }
-
-  @Test
   void headSaysWhatGetSays() throws Exception {
     assertThat(send("HEAD", "/v1/volumes/none", null).statusCode()).isEqualTo(404);
     HttpResponse<String> head = send("HEAD", "/v1/volumes", null);

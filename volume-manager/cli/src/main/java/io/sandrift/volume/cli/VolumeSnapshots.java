@@ -82,7 +82,7 @@ public final class VolumeSnapshots {
   }
 
   public void publish(SnapshotName name) {
-    server.put(path(name) + "/target", ApiRequest.EMPTY);
+    server.put(path(name) + "/target", ApiRequest.empty());
   }
 
   public Snapshot unpublish(SnapshotName name) {

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.access;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.util.List;
 import java.util.Map;
@@ -10,18 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who may log in to a volume. It has no secrets.
  *
+ * @param attachedHosts if there is any, only these hosts may log in
+ * @param chapInitiators for each CHAP user that is tied to initiators, their names
  * @param mutualUser the target's own CHAP name
+ * @param disconnected after a change: the sessions that it has ended
+ * @param sessions after a change: the sessions that continue although the list would refuse their
+ *     logins
+ * @param missing servers that might serve more sessions, and gave no answer in time
  */
-@AnswerOf({
-  "GET /v1/volumes/{name}/access",
-  "PUT /v1/volumes/{name}/access/open",
-  "PUT /v1/volumes/{name}/access/rules",
-  "DELETE /v1/volumes/{name}/access/rules",
-  "PUT /v1/volumes/{name}/access/chap",
-  "DELETE /v1/volumes/{name}/access/chap",
-  "PUT /v1/volumes/{name}/access/mutual-chap",
-  "DELETE /v1/volumes/{name}/access/mutual-chap"
-})
 public record AccessView(
     String volume,
     boolean open,

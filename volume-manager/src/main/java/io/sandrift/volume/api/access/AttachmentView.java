@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.access;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import java.time.Instant;
 import java.util.List;
@@ -11,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The attachment of a volume to a host, with all that the host needs to log in but its secret.
  *
+ * @param initiator the name to log in with; never used again
+ * @param wwid the disk's identifier, as Linux shows it in sysfs
+ * @param chapUser present if the attachment has a secret
  * @param contact only in lists
  */
-@AnswerOf({"PUT /v1/volumes/{name}/attachments/{host}"})
 public record AttachmentView(
     String volume,
     String host,
@@ -41,11 +42,22 @@ public record AttachmentView(
     }
   }
 
-  /** Where the host reaches the cluster now. */
+  /**
+   * Where the host reaches the cluster now.
+   *
+   * @param adminUrls the shared admin addresses, and those of up to three running servers
+   * @param groupPortals portals that move between servers
+   * @param portals the portals of the servers that run
+   */
   public record Addresses(
       List<String> adminUrls, List<String> groupPortals, List<String> portals) {}
 
-  /** The host's sessions. */
+  /**
+   * The host's sessions.
+   *
+   * @param sessions in lists only
+   * @param silentMillis time since the host last sent anything; in lists, if it has a session
+   */
   public record Contact(int sessions, @Nullable Long silentMillis, @Nullable Instant lastHeard) {}
 
   /** Null unless the attachment is from a list, and its host has a session. */

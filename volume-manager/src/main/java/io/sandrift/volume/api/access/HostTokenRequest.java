@@ -3,7 +3,11 @@ package io.sandrift.volume.api.access;
 import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Default;
 
-/** Asks for a token with which one host attaches a volume. */
+/**
+ * Asks for a token with which one host attaches a volume.
+ *
+ * @param expiresInSeconds up to 7 days
+ */
 public record HostTokenRequest(
     @Default("true") boolean exclusive,
     boolean readOnly,

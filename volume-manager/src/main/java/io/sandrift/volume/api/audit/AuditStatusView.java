@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.audit;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import io.sandrift.volume.api.OpenEnum;
 import java.time.Instant;
@@ -12,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * How far the running servers have copied and forwarded their audit logs.
  *
  * @param copyEnabled whether each log is to have a second copy
+ * @param missing servers that gave no answer in time
  */
-@AnswerOf("GET /v1/audit/status")
 public record AuditStatusView(
     boolean copyEnabled, List<Server> servers, List<MissingServer> missing) {
 
@@ -27,6 +26,7 @@ public record AuditStatusView(
   /**
    * How far one server has sent its log to one destination.
    *
+   * @param name the channel, or the server that keeps the copy; empty if none can
    * @param waiting the entries that were not sent yet, as of the latest attempt
    * @param lost the entries that were rotated away before a channel got them
    * @param lastDelivered null if nothing was delivered yet

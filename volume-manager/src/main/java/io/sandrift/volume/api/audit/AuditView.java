@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.audit;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.time.Instant;
 import java.util.List;
@@ -9,10 +8,9 @@ import java.util.List;
  * The result of a search of the audit log.
  *
  * @param entries the newest first
- * @param missing the servers whose entries it lacks, wholly or in part
+ * @param missing servers that are absent or were replaced, and of whose logs no copy is complete
  * @param copies the copies that were searched in place of absent servers
  */
-@AnswerOf("GET /v1/audit")
 public record AuditView(
     List<AuditEntryView> entries, List<MissingServer> missing, List<Copy> copies) {
 

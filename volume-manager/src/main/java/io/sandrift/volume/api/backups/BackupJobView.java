@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.backups;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.operations.OperationView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,15 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param before the snapshot of the volume that a restore overwrites
  * @param warnings null in a list
- * @param from the backup that a restore has chosen
+ * @param from the backup that a restore has chosen, as it is listed
  */
-@AnswerOf({
-  "POST /v1/backup-targets/{target}/backups",
-  "POST /v1/backup-targets/{target}/restores",
-  "POST /v1/backup-targets/{target}/verifications",
-  "POST /v1/backup-targets/{target}/collections",
-  "POST /v1/backup-standbys/{volume}/promotion 202"
-})
 public record BackupJobView(
     @JsonUnwrapped OperationView operation,
     @Nullable String before,

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.backups;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -9,6 +8,5 @@ import java.util.List;
  *
  * @param warnings why backups may be hidden
  */
-@AnswerOf("GET /v1/backup-targets/{target}/backups")
 public record BackupList(
     List<BackupView> backups, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}

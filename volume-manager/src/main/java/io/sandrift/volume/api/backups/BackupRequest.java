@@ -6,7 +6,12 @@ import io.sandrift.volume.api.NonNegative;
 import io.sandrift.volume.api.Schema;
 import java.util.List;
 
-/** Backs volumes up, all as of one moment. */
+/**
+ * Backs volumes up, all as of one moment.
+ *
+ * @param acceptLoss needed for a damaged volume
+ * @param bytesPerSecond limit of the job; 0 for none
+ */
 public record BackupRequest(
     @Schema(required = true) List<String> volumes,
     boolean acceptLoss,

@@ -11,7 +11,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Schedules the backups of a volume, of a service class, or of the volumes with a label. */
+/**
+ * Schedules the backups of a volume, of a service class, or of the volumes with a label.
+ *
+ * @param verifyEvery an interval, or never. Unless given, a new schedule gets 1w, and an existing
+ *     one keeps its own
+ * @param prune earlier backups lose the rules that they were made under
+ * @param bytesPerSecond limit of the job; 0 for none
+ */
 public record BackupScheduleRequest(
     @Nullable String volume,
     @Nullable String serviceClass,

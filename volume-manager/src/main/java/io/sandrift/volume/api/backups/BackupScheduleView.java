@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.backups;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.snapshots.StartTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param bytesPerSecond the rate limit of each job; 0 for none
  * @param replaced the schedule that the request has just replaced
  */
-@AnswerOf("POST /v1/backup-targets/{target}/schedules")
 public record BackupScheduleView(
     String id,
     String target,

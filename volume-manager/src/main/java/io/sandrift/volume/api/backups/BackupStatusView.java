@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.backups;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,11 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a cluster's backups.
  *
- * @param paused the standby volumes of mirrors, whose schedules start at the promotion
+ * @param paused the standby volumes of mirrors that have a schedule. It starts at the promotion
  * @param withoutBackup the names of the volumes that have no backup
  * @param jobs those that haven't ended
  */
-@AnswerOf("GET /v1/backups")
 public record BackupStatusView(
     List<BackupTargetView> targets,
     List<BackupScheduleView> schedules,
@@ -26,7 +24,7 @@ public record BackupStatusView(
   /**
    * A volume's schedules at one target, and its newest backup there.
    *
-   * @param schedules their ids
+   * @param schedules the ids of those that cover it
    * @param every their shortest interval
    * @param newest the id of the newest backup
    * @param taken when that backup was made

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.backups;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param lastError why the last collection failed
  * @param warnings null except in the answer to adding the target
  */
-@AnswerOf("PUT /v1/backup-targets/{target}")
 public record BackupTargetView(
     String name,
     String url,

@@ -5,7 +5,11 @@ import io.sandrift.volume.api.Default;
 import io.sandrift.volume.api.NonNegative;
 import java.util.Optional;
 
-/** Verifies all backups at a target, a volume's, or one. */
+/**
+ * Verifies all backups at a target, a volume's, or one.
+ *
+ * @param bytesPerSecond limit of the job; 0 for none
+ */
 public record BackupVerifyRequest(
     Optional<String> volume,
     Optional<String> backup,

@@ -52,6 +52,7 @@ public record BackupView(
   /**
    * What a restore plan says about the backup's volume.
    *
+   * @param state only in a plan
    * @param detail the operation that restores it; otherwise a reason or a warning, which may be
    *     empty
    */

@@ -1,20 +1,18 @@
 package io.sandrift.volume.api.backups;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
  * The backups of deleted volumes that a request has deleted, or would delete.
  *
- * @param remaining how many more have expired, and need another request
+ * @param remaining further expired backups. Repeat the request after a collection
  */
-@AnswerOf("POST /v1/backup-targets/{target}/expirations")
 public record ExpirationView(List<ExpiredVolume> volumes, int remaining, boolean dryRun) {
 
   /**
    * A deleted volume whose backups expire.
    *
-   * @param backups how many expire
+   * @param backups how many of its backups expire
    * @param newest the id of the newest of them
    */
   public record ExpiredVolume(String volumeId, String volume, int backups, String newest) {}

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.backups;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param lastError why its last update failed
  * @param warnings null except in the answer to a promotion
  */
-@AnswerOf("POST /v1/backup-standbys/{volume}/promotion 200")
 public record StandbyView(
     String volume,
     String target,

@@ -1,12 +1,10 @@
 package io.sandrift.volume.api.balance;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 
 /**
  * The data planner's status, and what an administrator has allowed it.
  *
  * @param allowAside whether it may stop writing to a slow copy even if only one other is in sync
  */
-@AnswerOf({"GET /v1/balance", "PUT /v1/balance"})
 public record BalanceView(@JsonUnwrapped PlannerView planner, boolean allowAside) {}

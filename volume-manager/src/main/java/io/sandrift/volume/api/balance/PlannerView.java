@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * servers.
  *
  * @param obstacle why it does less than its mode allows; empty if nothing is in the way
- * @param decisions the newest first
+ * @param disks the disks that hold or take copies
+ * @param slow the slow parts
+ * @param moves the copies that are moving
+ * @param limits temporary limits that keep other volumes' minimums
+ * @param decisions the last 50, the newest first
  */
 public record PlannerView(
     OpenEnum<BalanceMode> mode,
@@ -98,7 +102,13 @@ public record PlannerView(
     }
   }
 
-  /** A {@link PlannerDecision}, whose kind of action may be one that only a later release knows. */
+  /**
+   * A {@link PlannerDecision}, whose kind of action may be one that only a later release knows.
+   *
+   * @param advice the mode kept the planner from doing it
+   * @param volume whose service is given; empty for all hosts
+   * @param after ten seconds after the step; absent until then
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record DecisionRow(
       Instant at,

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.cluster;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import java.util.List;
 import java.util.Locale;
@@ -9,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a recovery of the catalog would do, or has done.
  *
+ * @param catalog before the recovery. unconfirmed: some servers haven't checked ZooKeeper;
+ *     outdated: it is empty, or older than a disk
  * @param reason why something is to be done; null if nothing is
- * @param obstacle why it can't be done now; null if it can
+ * @param obstacle why the recovery can't be made now, and what to do; null if it can
  */
-@AnswerOf({"GET /v1/cluster/recovery", "POST /v1/cluster/recovery"})
 public record CatalogRecoveryView(
     OpenEnum<CatalogState> catalog,
     @Nullable String reason,
@@ -59,9 +59,18 @@ public record CatalogRecoveryView(
     }
   }
 
-  /** A server's part in the recovery. */
+  /**
+   * A server's part in the recovery.
+   *
+   * @param state a rebuild abandons the copies of servers that are off or have an old disk
+   */
   public record Server(String id, OpenEnum<ServerState> state) {}
 
-  /** The outcome for a volume. */
+  /**
+   * The outcome for a volume.
+   *
+   * @param state undecided: a server that doesn't count may have newer data; conflict: changes made
+   *     in the old ZooKeeper are lost; waiting: closed until more servers have checked ZooKeeper
+   */
   public record Volume(String name, OpenEnum<VolumeState> state) {}
 }

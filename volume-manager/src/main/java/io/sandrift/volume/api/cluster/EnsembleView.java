@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.cluster;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import java.time.Instant;
 import java.util.List;
@@ -12,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param managed whether Sandrift runs the ensemble; if not, nothing else is known
  * @param spareVoters how many more voters may fail without a loss of the quorum
+ * @param problem present while a member is down
  */
-@AnswerOf("GET /v1/ensemble")
 public record EnsembleView(
     boolean managed,
     List<Machine> machines,
@@ -37,7 +36,11 @@ public record EnsembleView(
    * One machine.
    *
    * @param zone empty if it is in none
-   * @param catchUp null unless it is fetching ZooKeeper's data
+   * @param running whether its member runs, and has caught up
+   * @param witness whether it joined to vote only
+   * @param hasServer whether its server has ever started
+   * @param leaving whether it is being removed
+   * @param catchUp the transfer of the catalog to its member; absent if there is none
    * @param removalCost what the cluster loses if it is removed; null if nothing
    * @param stopCost what hosts notice while it is off; null if nothing
    * @param certificateEnd null unless it runs
@@ -56,6 +59,11 @@ public record EnsembleView(
       @Nullable String stopCost,
       @Nullable Instant certificateEnd) {}
 
-  /** How much of ZooKeeper's data the leader has sent to a machine. */
+  /**
+   * How much of ZooKeeper's data the leader has sent to a machine.
+   *
+   * @param totalBytes an estimate
+   * @param stalled whether the member has accepted nothing for 15 s
+   */
   public record CatchUp(int percent, long sentBytes, long totalBytes, boolean stalled) {}
 }

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.cluster;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -9,7 +8,6 @@ import java.util.List;
  *
  * @param members all running servers, this one among them
  */
-@AnswerOf("GET /v1/server")
 public record LocalServerView(
     String id, @JsonUnwrapped Registration registration, Store store, List<Member> members) {
 

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.cluster;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import java.time.Instant;
 import java.util.List;
@@ -14,16 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param portals null if the server is down
  * @param admin the address of its admin API; null if it is down
  * @param balancing null if it is down
+ * @param maintenanceUntil only during a maintenance; such a server is listed even while it is gone
  * @param stopImpact null in a list, and if the server is down
  */
-@AnswerOf({
-  "GET /v1/servers/{id}",
-  "POST /v1/servers/{id}/drain",
-  "POST /v1/servers/{id}/undrain",
-  "POST /v1/servers/{id}/remove",
-  "PUT /v1/servers/{id}/maintenance",
-  "DELETE /v1/servers/{id}/maintenance"
-})
 public record ServerView(
     String id,
     @Nullable List<String> portals,
@@ -60,8 +52,11 @@ public record ServerView(
    * The volumes whose hosts would wait while the server is stopped. A request may limit the names,
    * but not the counts.
    *
-   * @param onlyCopyOf those with data whose only copy in sync is on this server
-   * @param neededForWritesOf those that would have too few copies in sync to accept writes
+   * @param onlyCopyOfCount the full length of onlyCopyOf
+   * @param onlyCopyOf volumes with a partition whose only copy in sync is here; not in lists
+   * @param neededForWritesOfCount the full length of neededForWritesOf
+   * @param neededForWritesOf volumes whose writes would wait for min-in-sync without it; not in
+   *     lists
    * @param jointStopCost what happens if it stops together with the drained servers; null if
    *     nothing does
    * @param unmovableSessions says which sessions stay because their hosts couldn't log in again,

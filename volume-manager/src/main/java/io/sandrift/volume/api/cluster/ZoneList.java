@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.cluster;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param preferred the zone that keeps serving after a network split; empty if none was chosen
  */
-@AnswerOf({"GET /v1/zones", "PUT /v1/zones"})
 public record ZoneList(String preferred, List<Zone> zones, List<String> notes) {
 
   /**

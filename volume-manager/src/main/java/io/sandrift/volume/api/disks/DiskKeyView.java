@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.disks;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import java.time.Instant;
 import java.util.List;
@@ -11,12 +10,13 @@ import org.jspecify.annotations.Nullable;
  * The state of the key of the cluster's encrypted disks, and the progress of its rotation. It holds
  * no key.
  *
+ * @param state none: the cluster stores no key; original: it was never changed; unsaved: the new
+ *     key must be saved before any disk gets it
  * @param summary the state in words, with what to do next
  * @param startedAt when the latest rotation made its key; null if there was none
  * @param finishedAt when it retired the old key; null until then
  * @param servers all that may have encrypted disks; empty if there was no rotation
  */
-@AnswerOf("GET /v1/disk-key")
 public record DiskKeyView(
     OpenEnum<State> state,
     String summary,

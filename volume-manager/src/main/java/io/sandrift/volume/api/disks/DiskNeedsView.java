@@ -2,7 +2,6 @@ package io.sandrift.volume.api.disks;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import java.util.UUID;
 
@@ -15,7 +14,6 @@ import java.util.UUID;
  * @param cluster as in the disks' labels
  * @param disks those that aren't abandoned or being erased
  */
-@AnswerOf("GET /v1/disks/needs")
 public record DiskNeedsView(
     @JsonSetter(nulls = Nulls.FAIL) UUID cluster,
     @JsonSetter(nulls = Nulls.FAIL) boolean running,

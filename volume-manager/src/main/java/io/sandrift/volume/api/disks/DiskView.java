@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  * The status of one disk, as the admin API reports it.
  *
  * @param advice what is wrong and what to do; empty if all is well
- * @param trashBytes what the trash takes of the used bytes
+ * @param trashBytes what the trash takes of that; it counts as free
  * @param volumes how many lineages have a location on it
  * @param diskClass null if it isn't known
  * @param waitMillis how long a request that needed it has lately taken
  * @param slow why it counts as slow, and what to do; null if it doesn't
+ * @param drives the hardware beneath it, as last seen. What Linux doesn't tell is empty
  * @param failing why its drive is about to fail; null if nothing says so
- * @param worn the same for a drive that should be replaced in time
+ * @param worn why its drive should be replaced in time; absent if nothing says so
  * @param hot its drive's temperature or enclosure warning; null if nothing says so
  * @param smartAgeSeconds the age of its drives' oldest report; null if one has none
  * @param plain null unless it lacks the encryption that the cluster has

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.disks;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.util.List;
 import java.util.Optional;
@@ -13,14 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param classes only in the list of all servers: the space of each disk class, the fastest first
  * @param missing only in the list of all servers: those that didn't answer
  */
-@AnswerOf({
-  "GET /v1/disks",
-  "POST /v1/disks",
-  "POST /v1/disks/{server}/{name}/drain",
-  "POST /v1/disks/{server}/{name}/undrain",
-  "POST /v1/disks/{server}/{name}/class",
-  "POST /v1/disks/{server}/{name}/remove"
-})
 public record DisksView(
     @Nullable List<String> lostVolumes,
     List<DiskView> disks,

@@ -2,5 +2,9 @@ package io.sandrift.volume.api.mirrors;
 
 import io.sandrift.volume.api.ApiRequest;
 
-/** Demotes a mirror. */
+/**
+ * Demotes a mirror.
+ *
+ * @param force detach and disconnect the hosts
+ */
 public record DemotionRequest(boolean force) implements ApiRequest {}

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.mirrors;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -8,5 +7,4 @@ import java.util.List;
  *
  * @param clones their names
  */
-@AnswerOf("POST /v1/mirrors/{mirror}/test")
 public record MirrorDrill(String mirror, MirrorView.Point point, List<String> clones) {}

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.mirrors;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -8,5 +7,4 @@ import java.util.List;
  *
  * @param unmirroredVolumes how many volumes belong to no mirror
  */
-@AnswerOf("GET /v1/mirrors")
 public record MirrorList(List<MirrorView> mirrors, List<PairView> pairs, int unmirroredVolumes) {}

@@ -4,7 +4,14 @@ import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Default;
 import java.util.List;
 
-/** Creates a mirror. */
+/**
+ * Creates a mirror.
+ *
+ * @param pair the other site
+ * @param volumes 1 to 64, unless a label selects them
+ * @param label selects the volumes, now and in future
+ * @param intervalSeconds from 10 s to 24 h
+ */
 public record MirrorRequest(
     String name,
     String pair,

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.mirrors;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Instant;
@@ -16,14 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param site this site's name; empty while the sites aren't paired
  * @param pair the other site's name
  * @param peerRole the other site's role; null while that site can't be reached, or lacks the mirror
+ * @param epoch rises whenever another site becomes active
  * @param peerEpoch the other site's epoch, when it last answered; null if it lacks the mirror
+ * @param state ok only if a forced promotion would work now
  * @param cause that of the worst problem; null if there is none
  * @param advice what is wrong or unfinished, and which command helps; empty if nothing is
  * @param problems all reasons why the state isn't ok, the worst first
  * @param syncedAt the standby has every write from before this time; null before the first copy
  * @param lagSeconds the time since then
- * @param label selects the volumes; empty if they were named
  * @param keepSeconds how long this site keeps a recovery point after the next one has arrived
+ * @param label selects the volumes; empty if they were named
  * @param departed the volumes that have left the mirror, and are still closed at this site
  * @param points the recovery points at this site, oldest first
  * @param opens at a standby, the point that a forced promotion opens; null if one must be named
@@ -32,18 +33,6 @@ import org.jspecify.annotations.Nullable;
  * @param verified when the last comparison ended; null if none has
  * @param differingBytes what that comparison found
  */
-@AnswerOf({
-  "POST /v1/mirrors",
-  "GET /v1/mirrors/{mirror}",
-  "PUT /v1/mirrors/{mirror}/properties",
-  "POST /v1/mirrors/{mirror}/adopt",
-  "POST /v1/mirrors/{mirror}/demote",
-  "POST /v1/mirrors/{mirror}/promote",
-  "POST /v1/mirrors/{mirror}/prune",
-  "POST /v1/mirrors/{mirror}/release",
-  "POST /v1/mirrors/{mirror}/sync",
-  "POST /v1/mirrors/{mirror}/verify"
-})
 public record MirrorView(
     String name,
     String site,
@@ -117,7 +106,9 @@ public record MirrorView(
   /**
    * A reason why the mirror's state isn't ok. The sites also store it, and send it to each other.
    *
-   * @param cause a word for programs, such as {@code unreachable}. Later releases may add more
+   * @param cause split, unreachable, ended, outdated, stopped, switching, depleted, rewound, empty,
+   *     lagging, unknown, copying, incomplete, unavailable, name-taken or no-access; later releases
+   *     may add more
    * @param advice what is wrong, and which command helps at which site
    */
   public record Problem(String cause, String advice) {}

@@ -4,7 +4,14 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sandrift.volume.api.ApiRequest;
 import java.util.List;
 
-/** Pairs with another site. */
+/**
+ * Pairs with another site.
+ *
+ * @param name the site that made the token
+ * @param as this site's name
+ * @param replace whether the token's site may take over a pair of that name, with its mirrors
+ * @param addresses the URLs at which the other site reaches this one, if not the servers' own
+ */
 public record PairRequest(
     String name,
     String token,

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.mirrors;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -14,7 +13,6 @@ import java.util.List;
  * @param bytesPerSecond the limit for what this site fetches from it; 0 for none
  * @param problem why the link doesn't work; empty if it does
  */
-@AnswerOf({"POST /v1/pairs", "PUT /v1/pairs/{pair}/limits"})
 public record PairView(
     String name,
     String localName,

@@ -1,10 +1,8 @@
 package io.sandrift.volume.api.monitoring;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /** The open alerts, the critical ones first. */
-@AnswerOf("GET /v1/alerts")
 public record AlertList(List<AlertView> alerts) {
 
   private static final String SERVER_DOWN = "ServerDown";

@@ -1,5 +1,6 @@
 package io.sandrift.volume.api.monitoring;
 
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AlertView(
     String name,
-    String severity,
+    @Schema(values = {"warning", "critical"}) String severity,
     String server,
     Instant since,
     String summary,

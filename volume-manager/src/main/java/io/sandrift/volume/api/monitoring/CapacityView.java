@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.monitoring;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param savedBytes what compression saves; null if nothing
  * @param overcommitPercent the setting {@code store.overcommit}
  * @param missing the servers that gave no forecast
- * @param fullFirst the server that will be full first; null if none is filling
+ * @param fullFirst the server that is full first, whose forecast stands for the cluster; null if
+ *     none is filling
  * @param growth that server's
- * @param writable one for each number of copies in use
+ * @param writable what hosts can still write before a server is 90 % full, for each number of
+ *     copies in use
  */
-@AnswerOf("GET /v1/capacity")
 public record CapacityView(
     @JsonUnwrapped Bytes space,
     @Nullable Long savedBytes,
@@ -31,6 +31,8 @@ public record CapacityView(
   /**
    * The space of the cluster, of a server, or of a server's disks of one class.
    *
+   * @param capacityBytes used and free space
+   * @param usedBytes with copies and snapshots
    * @param promisedBytes the provisioned space: what volumes and their copies take when full
    */
   public record Bytes(long capacityBytes, long usedBytes, long freeBytes, long promisedBytes) {}
@@ -38,6 +40,7 @@ public record CapacityView(
   /**
    * How fast free space shrinks.
    *
+   * @param growthBytesPerDay how fast free space shrinks; absent in the first minutes
    * @param basisSeconds over how long that was measured
    * @param fullInSeconds null if the space isn't filling
    */
@@ -48,7 +51,8 @@ public record CapacityView(
    *
    * @param savedBytes what compression saves; null if nothing, or if it didn't answer
    * @param growth null in its first minutes, or if it didn't answer
-   * @param classes null unless it has disks of several classes
+   * @param classes the same figures for each class of disk, if the server has several; null unless
+   *     it has disks of several classes
    */
   public record Server(
       String id,

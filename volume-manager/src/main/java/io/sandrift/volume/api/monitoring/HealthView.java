@@ -1,6 +1,6 @@
 package io.sandrift.volume.api.monitoring;
 
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param reasons only for the readiness probe: why the server isn't ready
  * @param warnings only for the readiness probe: what is wrong without making it unready
  */
-@AnswerOf({"GET /health/live", "GET /health/ready"})
 public record HealthView(
-    String status, @Nullable List<String> reasons, @Nullable List<String> warnings) {
+    @Schema(values = {"live", "ready", "not ready", "up"}) String status,
+    @Nullable List<String> reasons,
+    @Nullable List<String> warnings) {
 
   public static HealthView live() {
     return new HealthView("live", null, null);

@@ -1,18 +1,16 @@
 package io.sandrift.volume.api.monitoring;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
 /** The load of the last minutes: one point a second, the oldest first. */
-@AnswerOf("GET /v1/load/history")
 public record LoadHistoryView(List<Point> points) {
 
   /**
    * The cluster's load at one time.
    *
-   * @param servers those that were alive, by id; empty in a large cluster
+   * @param servers each server that was alive, by id; empty in a cluster of more than 64
    */
   public record Point(
       Instant at,

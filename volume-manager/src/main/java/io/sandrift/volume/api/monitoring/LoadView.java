@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.monitoring;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param imbalance the largest pressure divided by the mean; 1 is balanced
  * @param nodes null in the event {@code load}
  */
-@AnswerOf("GET /v1/load")
 public record LoadView(
     Instant at,
     double mean,

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.monitoring;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 
 /**
@@ -15,7 +14,6 @@ import java.util.List;
  *     rebuild
  * @param lostServers including those that are down already
  */
-@AnswerOf("GET /v1/capacity/without/{part}")
 public record LossView(
     List<String> stopped,
     List<String> writesWait,
@@ -26,6 +24,10 @@ public record LossView(
     boolean waitsForRemoval,
     List<String> lostServers) {
 
-  /** A remaining server's space, now and after the rebuild. */
+  /**
+   * A remaining server's space, now and after the rebuild.
+   *
+   * @param usedBytesAfter after the rebuild
+   */
   public record Server(String id, long capacityBytes, long usedBytes, long usedBytesAfter) {}
 }

@@ -1,6 +1,7 @@
 package io.sandrift.volume.api.monitoring;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,11 @@ public record NodeLoadView(
    *
    * @param rating 1 is best, and 0 takes no clients
    */
-  public record Instance(String server, String status, double pressure, double rating) {}
+  public record Instance(
+      String server,
+      @Schema(values = {"starting", "serving", "draining", "impaired", "stopping"}) String status,
+      double pressure,
+      double rating) {}
 
   /** The intake of a service class, if it has one. */
   public record Intake(

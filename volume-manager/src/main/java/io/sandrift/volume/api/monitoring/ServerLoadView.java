@@ -1,6 +1,7 @@
 package io.sandrift.volume.api.monitoring;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,19 +17,34 @@ import org.jspecify.annotations.Nullable;
  * @param predicted the pressure with the sessions that are about to arrive
  * @param limitedBy the largest of the pressure's parts
  * @param measured null until it has reported its load
+ * @param waits what clients wait for; missing if the server is too old to measure it
+ * @param impairment present while the server serves worse than the others
  * @param resources its heaviest, if details were requested
  * @param clients its heaviest sessions, if details were requested
  */
 public record ServerLoadView(
     String server,
-    String liveness,
+    @Schema(values = {"alive", "suspect", "dead"}) String liveness,
     boolean draining,
     @Nullable Boolean aside,
     List<String> services,
     Instant heardAt,
     double pressure,
     double predicted,
-    String limitedBy,
+    @Schema(
+            values = {
+              "depth",
+              "latency",
+              "network",
+              "storage",
+              "cpu",
+              "link",
+              "peers",
+              "disk",
+              "processor",
+              "errors"
+            })
+        String limitedBy,
     Map<String, Double> parts,
     int sessions,
     @JsonUnwrapped @Nullable Measurements measured,
@@ -81,7 +97,11 @@ public record ServerLoadView(
   /**
    * What its clients wait for.
    *
-   * @param failedShare the share of commands that it fails
+   * @param linkMillis in sockets and on the network to the hosts
+   * @param peersMillis on the network to other servers
+   * @param diskMillis for the disks
+   * @param processorMillis for a processor
+   * @param failedShare the share of commands that this server fails
    * @param onLink the commands that wait on the link, and aren't in flight
    * @param heldByHosts the commands in flight that wait for their own connection
    */
@@ -95,7 +115,9 @@ public record ServerLoadView(
       double heldByHosts) {}
 
   /** Why it serves worse than the others. */
-  public record Impairment(String cause, String summary) {}
+  public record Impairment(
+      @Schema(values = {"link", "peers", "disk", "processor", "errors"}) String cause,
+      String summary) {}
 
   /** The load on one resource, such as a partition. */
   public record Resource(
@@ -104,6 +126,8 @@ public record ServerLoadView(
   /**
    * The load of one session.
    *
+   * @param linkMillis a command's time in sockets and on the link
+   * @param failedShare the share of its commands that fail
    * @param locality the share of its operations whose data are at each server
    */
   public record Client(

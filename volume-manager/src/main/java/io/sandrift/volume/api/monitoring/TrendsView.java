@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.monitoring;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server empty for the cluster
  * @param at the start of each step, in seconds since 1970
- * @param series for each {@link Series}, a value for each step; null where nothing was measured
+ * @param series a value for each step, null where nothing was measured. usedBytes, capacityBytes
+ *     and promisedBytes are those at the step's end. operationsPerSecond, bytesPerSecond, sessions
+ *     and pressure are means. peakPressure is the highest of any server. latencyP50Micros and
+ *     latencyP99Micros are means of each second's percentile, weighted by operations; null where
+ *     nothing was measured
  */
-@AnswerOf("GET /v1/trends")
 public record TrendsView(
     String server, long stepSeconds, List<Long> at, Map<String, List<@Nullable Number>> series) {
 

@@ -2,23 +2,39 @@ package io.sandrift.volume.api.notify;
 
 import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Default;
+import io.sandrift.volume.api.Schema;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Adds a notification channel. It may have only the fields of its kind. */
+/**
+ * Adds a notification channel. It may have only the fields of its kind.
+ *
+ * @param authority PEM certificates to trust instead of the system's
+ * @param label names the cluster in messages
+ * @param onlyCritical leaves out warnings
+ * @param secretUrl of a webhook, heartbeat or audit-webhook
+ * @param format the body that a webhook expects; by default json, or what the URL's host suggests
+ * @param everySeconds a heartbeat's interval, 10 to 86400; by default 60
+ * @param address of a syslog receiver: tls://HOST[:PORT] or tcp://HOST[:PORT]
+ * @param smtp the mail server, HOST or HOST:PORT
+ * @param tls by default implicit at port 465, and otherwise starttls
+ * @param user for the mail server
+ * @param from the mail's sender
+ * @param to 1 to 20 mail addresses
+ */
 public record ChannelRequest(
     String name,
-    String kind,
+    @Schema(values = {"mail", "webhook", "heartbeat", "syslog", "audit-webhook"}) String kind,
     @Default("") String authority,
     Optional<String> label,
     Optional<Boolean> onlyCritical,
     Optional<String> secretUrl,
-    @Nullable String format,
+    @Schema(values = {"json", "slack", "mattermost", "teams"}) @Nullable String format,
     Optional<Long> everySeconds,
     Optional<String> address,
     Optional<String> smtp,
-    @Nullable String tls,
+    @Schema(values = {"starttls", "implicit", "none"}) @Nullable String tls,
     Optional<String> user,
     Optional<String> password,
     Optional<String> from,

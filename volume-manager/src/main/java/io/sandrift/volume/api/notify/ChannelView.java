@@ -1,7 +1,7 @@
 package io.sandrift.volume.api.notify;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
  * A notification channel, and how its deliveries went. It has no secret.
  *
  * @param destination the recipients, or a URL's scheme and host
- * @param everySeconds of a heartbeat
+ * @param everySeconds a heartbeat's interval, 10 to 86400; by default 60
+ * @param label names the cluster in messages
  * @param onlyCritical of a channel for alerts
- * @param format of a webhook for alerts
+ * @param format the body that a webhook expects; by default json, or what the URL's host suggests
+ * @param smtp the mail server, HOST or HOST:PORT
+ * @param tls by default implicit at port 465, and otherwise starttls
+ * @param from the mail's sender
  * @param error why the latest attempt failed
  * @param waiting the messages or audit entries that are not delivered yet
  */
-@AnswerOf("POST /v1/notifications/channels")
 public record ChannelView(
     String name,
     OpenEnum<Kind> kind,
@@ -25,9 +28,9 @@ public record ChannelView(
     @Nullable Long everySeconds,
     @Nullable String label,
     @Nullable Boolean onlyCritical,
-    @Nullable String format,
+    @Schema(values = {"json", "slack", "mattermost", "teams"}) @Nullable String format,
     @Nullable String smtp,
-    @Nullable String tls,
+    @Schema(values = {"starttls", "implicit", "none"}) @Nullable String tls,
     @Nullable String from,
     @Nullable Instant lastDelivered,
     @Nullable String error,

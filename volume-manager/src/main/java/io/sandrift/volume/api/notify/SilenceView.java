@@ -1,10 +1,15 @@
 package io.sandrift.volume.api.notify;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 
-/** Suppresses the notifications of matching alerts for a time. */
-@AnswerOf({"POST /v1/notifications/silences"})
+/**
+ * Suppresses the notifications of matching alerts for a time.
+ *
+ * @param alert an alert's name; empty for any
+ * @param server empty for any
+ * @param volume empty for any
+ * @param by the user who set it
+ */
 public record SilenceView(
     String id,
     String alert,

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.operations;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.util.List;
 
@@ -9,5 +8,4 @@ import java.util.List;
  *
  * @param missing the servers that might know of more, and didn't answer
  */
-@AnswerOf("GET /v1/operations")
 public record OperationList(List<OperationView> operations, List<MissingServer> missing) {}

@@ -1,8 +1,8 @@
 package io.sandrift.volume.api.operations;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param links paths of related resources by name, and the operation's own as {@code self}
  * @param backupWork only for the kind {@code backup}
  */
-@AnswerOf("GET /v1/operations/{id}")
 public record OperationView(
     String id,
-    String kind,
+    @Schema(values = {"backup", "repartition", "drain", "remove", "move", "clone"}) String kind,
     String target,
     OpenEnum<OperationState> state,
-    double progress,
+    @Schema(minimum = 0, maximum = 1) double progress,
     String detail,
     String by,
     @Nullable Instant started,
@@ -38,11 +37,14 @@ public record OperationView(
    * What a backup job adds to its operation.
    *
    * @param action what the job does, such as {@code create} or {@code restore}
-   * @param server the server that leads the job
+   * @param server of a backup job: the server that leads it
+   * @param readBytes of a backup job
+   * @param writtenBytes of a backup job
+   * @param volumes of a backup job
    * @param backup the id of the backup that the job creates
    */
   public record BackupWork(
-      String action,
+      @Schema(values = {"create", "restore", "follow", "verify", "collect"}) String action,
       String server,
       long readBytes,
       long writtenBytes,

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.repartition;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param secondsLeft null while nothing is being copied
  * @param obstacle what keeps it from continuing, if anything
  */
-@AnswerOf("GET /v1/repartition/plans/{id}")
 public record PlanProgressView(
     @JsonUnwrapped PlanRunView run,
     int movesMade,

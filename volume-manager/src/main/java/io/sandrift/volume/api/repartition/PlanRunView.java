@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.repartition;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import java.time.Instant;
 import java.util.Locale;
@@ -14,14 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param by the user who started it
  * @param note describes the failure or the outcome; may be empty
  */
-@AnswerOf({
-  "POST /v1/repartition/plans",
-  "POST /v1/repartition/plans/{id}/pause",
-  "POST /v1/repartition/plans/{id}/resume",
-  "POST /v1/repartition/plans/{id}/undo",
-  "POST /v1/repartition/plans/{id}/cancel",
-  "PUT /v1/repartition/plans/{id}/rate"
-})
 public record PlanRunView(
     long id,
     String purpose,

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.repartition;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.Plan;
 import io.sandrift.volume.repartition.PlanJson;
@@ -13,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * A repartition {@link Plan}. Its JSON can be saved and run later, so it has the format of {@link
  * PlanJson}.
  *
+ * @param leastBytes the fewest bytes that lead to the same end
  * @param expectedBytesPerSecond only for a plan that was just computed; 0 if nothing was copied yet
  * @param expectedSeconds only for such a plan, and only if the rate is known
  */
-@AnswerOf("POST /v1/repartition/plan")
 public record PlanView(
     int format,
     String purpose,

@@ -2,6 +2,7 @@ package io.sandrift.volume.api.repartition;
 
 import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Default;
+import io.sandrift.volume.api.Schema;
 import java.util.List;
 
 /**
@@ -9,7 +10,11 @@ import java.util.List;
  *
  * @param add the servers that get partitions
  * @param remove the servers that give theirs away
+ * @param volumes empty means all
  */
 public record RepartitionRequest(
-    List<String> add, List<String> remove, @Default("none") String rebalance, List<String> volumes)
+    List<String> add,
+    List<String> remove,
+    @Schema(values = {"none", "capacity", "load"}) @Default("none") String rebalance,
+    List<String> volumes)
     implements ApiRequest {}

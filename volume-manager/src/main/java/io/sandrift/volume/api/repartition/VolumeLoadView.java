@@ -1,11 +1,9 @@
 package io.sandrift.volume.api.repartition;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The load on each partition of a volume, which is the input for rebalancing by load. */
-@AnswerOf("GET /v1/volumes/{name}/load")
 public record VolumeLoadView(String volume, List<PartitionLoad> partitions) {
 
   /**

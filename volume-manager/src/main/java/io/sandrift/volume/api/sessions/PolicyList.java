@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.sessions;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The policy of each service class, and the policies that can be chosen.
  *
  * @param master null while none is elected
+ * @param volumeCounts how many volumes each service class has
  */
-@AnswerOf({"GET /v1/policies"})
 public record PolicyList(
     List<PolicyView> policies,
     @Nullable Master master,

@@ -1,7 +1,7 @@
 package io.sandrift.volume.api.sessions;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The policy that distributes the sessions of one service class.
  *
+ * @param volumes how many volumes are of the class
+ * @param notes what an earlier version stored and can't be, and what counts instead
  * @param intake null unless the policy has one
  */
-@AnswerOf({"GET /v1/policies/{service}", "PUT /v1/policies/{service}"})
 public record PolicyView(
     String serviceClass,
     String policy,
-    String link,
+    @Schema(values = {"redirect", "relay", "auto"}) String link,
     long volumes,
     Map<String, String> parameters,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notes,

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.sessions;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One page of the sessions.
  *
+ * @param total how many there are on all pages
  * @param next the parameter {@code after} of the next page; null on the last
+ * @param missing servers that might serve more sessions, and gave no answer in time
  */
-@AnswerOf({"GET /v1/sessions"})
 public record SessionList(
     List<SessionView> sessions,
     int total,

@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.sessions;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sandrift.volume.api.AnswerOf;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +9,13 @@ import org.jspecify.annotations.Nullable;
  * An iSCSI session.
  *
  * @param movingTo the server to which it is being moved; null if it stays
+ * @param loginRefusal why the host's next login would be refused, which keeps the session from
+ *     being moved; absent if it wouldn't
  * @param why the decision that brought it to its server; null if there was none
+ * @param zones only where several zones are named
+ * @param data how much of the volume the session's server has now; not in lists
  * @param decisions all that concern it, the newest first; not in lists
  */
-@AnswerOf({"GET /v1/sessions/{id}", "POST /v1/sessions/{id}/move"})
 public record SessionView(
     String id,
     String client,
@@ -34,9 +36,21 @@ public record SessionView(
     @Nullable Data data,
     @Nullable List<AssignmentView> decisions) {
 
-  /** The zones of a session's host and server. */
+  /**
+   * The zones of a session's host and server.
+   *
+   * @param host empty if it isn't known
+   * @param server empty if the server names none
+   * @param crossingShare of the bytes read, those that cross between zones, 0 to 1; estimated from
+   *     where the primaries are now
+   */
   public record Zones(String host, String server, double crossingShare) {}
 
-  /** How much of a volume the session's server has. */
+  /**
+   * How much of a volume the session's server has.
+   *
+   * @param primaryShare the share of the partitions of which it is the primary, 0 to 1
+   * @param lackingShare the share of the partitions of which it has no copy in sync, 0 to 1
+   */
   public record Data(double primaryShare, double lackingShare) {}
 }

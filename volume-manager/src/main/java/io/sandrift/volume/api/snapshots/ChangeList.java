@@ -1,7 +1,6 @@
 package io.sandrift.volume.api.snapshots;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param ranges may be empty although more pages follow
  * @param nextOffset where the next page begins; null on the last
  */
-@AnswerOf({"GET /v1/snapshots/{snapshot}/changes", "GET /v1/volumes/{name}/changes"})
 public record ChangeList(
     @JsonProperty(required = true) List<Range> ranges, @Nullable Long nextOffset) {
 

@@ -1,7 +1,7 @@
 package io.sandrift.volume.api.snapshots;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param damaged whether that snapshot may have lost data
  * @param before the snapshot of the state before the rollback; null if none was taken
  */
-@AnswerOf("POST /v1/snapshots/{snapshot}/rollback")
 public record RollbackView(
-    String volume,
-    String to,
+    @Schema(ref = "VolumeName") String volume,
+    @Schema(ref = "SnapshotName") String to,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean damaged,
     @Nullable SnapshotView before) {}

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Expected;
+import io.sandrift.volume.api.Schema;
 import java.util.List;
 
 /**
@@ -12,16 +13,24 @@ import java.util.List;
  */
 @JsonIgnoreProperties("warnings")
 public record SchedulesRequest(
-    @Expected("field 'schedules' is missing or no list") List<Schedule> schedules)
+    @Schema(maxItems = 8) @Expected("field 'schedules' is missing or no list")
+        List<Schedule> schedules)
     implements ApiRequest {
 
   private static final String SCHEDULE =
       "a schedule is an object such as {\"every\":\"1h\",\"keep\":24}";
 
-  /** How often snapshots are taken, and how many of them stay. */
+  /**
+   * How often snapshots are taken, and how many of them stay.
+   *
+   * @param every from 1m to 366d, such as 15m, 1h, daily or 2 weeks
+   * @param keep how many of its snapshots stay; at most 500 for all of a volume's schedules
+   */
   @Expected(SCHEDULE)
   @JsonIgnoreProperties({"volume", "everySeconds", "next", "paused", "lastError"})
   public record Schedule(
-      String every, @Expected(SCHEDULE) int keep, @JsonUnwrapped TimeOfDayRequest start)
+      String every,
+      @Schema(minimum = 1, maximum = 500) @Expected(SCHEDULE) int keep,
+      @JsonUnwrapped TimeOfDayRequest start)
       implements ApiRequest {}
 }

@@ -6,5 +6,8 @@ import io.sandrift.volume.api.Schema;
 import java.util.List;
 
 /** Takes snapshots of one or more volumes at the same moment. */
-public record SnapshotRequest(@Schema(required = true) List<String> names, JsonNode labels)
+public record SnapshotRequest(
+    @Schema(minItems = 1, uniqueItems = true, ref = "SnapshotName", required = true)
+        List<String> names,
+    @Schema(ref = "Labels") JsonNode labels)
     implements ApiRequest {}

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The time of day at which the periods of a snapshot or backup schedule begin.
  *
- * @param at such as {@code 02:30}
+ * @param at when the periods begin; 00:00 unless given
  * @param zone a time zone, such as {@code Europe/Berlin}
  */
 public record StartTime(String at, String zone) {

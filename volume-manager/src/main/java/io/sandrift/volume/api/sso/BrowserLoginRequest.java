@@ -2,5 +2,9 @@ package io.sandrift.volume.api.sso;
 
 import io.sandrift.volume.api.ApiRequest;
 
-/** Begins a sign-in in a browser. */
+/**
+ * Begins a sign-in in a browser.
+ *
+ * @param redirect one of the stored redirect addresses
+ */
 public record BrowserLoginRequest(String redirect) implements ApiRequest {}

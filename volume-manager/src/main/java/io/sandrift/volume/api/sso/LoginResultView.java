@@ -1,6 +1,6 @@
 package io.sandrift.volume.api.sso;
 
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slowDown whether the provider wants five more seconds between requests
  */
-@AnswerOf({"POST /v1/login/browser/token", "POST /v1/login/device/token"})
 public record LoginResultView(
-    @Nullable SignInView signIn, @Nullable String token, boolean slowDown) {}
+    @Nullable SignInView signIn,
+    @Schema(example = "sdt_9v...") @Nullable String token,
+    boolean slowDown) {}

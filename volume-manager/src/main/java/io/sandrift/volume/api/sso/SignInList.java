@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.sso;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,5 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param total how many there are on all pages
  * @param next where the next page begins; absent on the last
  */
-@AnswerOf("GET /v1/sso/sign-ins")
 public record SignInList(List<SignInView> signIns, int total, @Nullable String next) {}

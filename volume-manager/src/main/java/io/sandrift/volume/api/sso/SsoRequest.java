@@ -2,11 +2,24 @@ package io.sandrift.volume.api.sso;
 
 import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Expected;
+import io.sandrift.volume.api.Schema;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Configures single sign-on. A field that is left out keeps its value. */
+/**
+ * Configures single sign-on. A field that is left out keeps its value.
+ *
+ * @param issuer needs TLS, except on loopback
+ * @param clientSecret empty for none; a new issuer or client id needs it again
+ * @param authority certificates in PEM; empty for the system's
+ * @param claim the ID token's claim that lists the groups
+ * @param roles the highest role that matches wins
+ * @param scopes requested besides openid, profile and email
+ * @param redirects the dashboard's addresses
+ * @param deviceFlow whether commands may sign in
+ * @param lifetimeSeconds how long a new sign-in lasts
+ */
 public record SsoRequest(
     Optional<String> issuer,
     Optional<String> clientId,
@@ -29,9 +42,17 @@ public record SsoRequest(
   /** The refusal of one rule. */
   public static final String RULE = "each rule has a role, and either a group or an email";
 
-  /** Gives a role to a value of the claim, or else to a verified e-mail address. */
+  /**
+   * Gives a role to a value of the claim, or else to a verified e-mail address.
+   *
+   * @param group a value of the claim
+   * @param email a verified address, instead of a group
+   */
   @Expected(RULE)
-  public record Rule(@Expected(RULE) String role, Optional<String> group, Optional<String> email)
+  public record Rule(
+      @Schema(ref = "RoleName") @Expected(RULE) String role,
+      Optional<String> group,
+      Optional<String> email)
       implements ApiRequest {}
 
   /** Hides its secrets. */

@@ -1,6 +1,6 @@
 package io.sandrift.volume.api.sso;
 
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,14 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param settings absent while it is off
  * @param provider absent while it is off, and until the server has checked the provider
  */
-@AnswerOf({"GET /v1/sso", "PUT /v1/sso"})
 public record SsoView(boolean enabled, @Nullable Settings settings, @Nullable Check provider) {
 
   /**
    * The settings, without the client secret.
    *
+   * @param confidential whether the client has a secret
+   * @param claim the ID token's claim that lists the groups
+   * @param roles the highest role that matches wins
    * @param scopes those that are requested besides {@code openid profile email}
    * @param redirects the dashboard's addresses, to which the provider may send a browser
+   * @param deviceFlow whether commands may sign in
+   * @param lifetimeSeconds how long a new sign-in lasts
    */
   public record Settings(
       String issuer,
@@ -32,8 +36,14 @@ public record SsoView(boolean enabled, @Nullable Settings settings, @Nullable Ch
       boolean deviceFlow,
       long lifetimeSeconds) {}
 
-  /** Gives a role to a value of the claim, or else to a verified e-mail address. */
-  public record Rule(String role, @Nullable String group, @Nullable String email) {}
+  /**
+   * Gives a role to a value of the claim, or else to a verified e-mail address.
+   *
+   * @param group a value of the claim
+   * @param email a verified address, instead of a group
+   */
+  public record Rule(
+      @Schema(ref = "RoleName") String role, @Nullable String group, @Nullable String email) {}
 
   /**
    * The server's last attempt to read the provider's description and signing keys.

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.users;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,5 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param total how many there are on all pages
  * @param next where the next page begins; absent on the last
  */
-@AnswerOf("GET /v1/users")
 public record UserList(List<UserView> users, int total, @Nullable String next) {}

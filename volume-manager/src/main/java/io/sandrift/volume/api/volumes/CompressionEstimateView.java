@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.volumes;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.util.List;
 
@@ -13,7 +12,6 @@ import java.util.List;
  * @param coldBytes what they would take if only the data that are cold now were compressed
  * @param missing the servers whose copies aren't counted
  */
-@AnswerOf("GET /v1/volumes/{name}/compression-estimate")
 public record CompressionEstimateView(
     String volume,
     long usedBytes,

@@ -1,6 +1,6 @@
 package io.sandrift.volume.api.volumes;
 
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -8,17 +8,15 @@ import org.jspecify.annotations.Nullable;
  * A volume's import mark. Without a mark, {@code incomplete} is false, and the other fields are
  * absent.
  *
- * @param initiator the one that may log in meanwhile
+ * @param incomplete if false, there are no other fields
+ * @param source what is imported, for people to read
+ * @param initiator the one initiator that may still log in, if the access list allows it.
+ *     Administrators' passes always may
  */
-@AnswerOf({
-  "GET /v1/volumes/{name}/import",
-  "PUT /v1/volumes/{name}/import",
-  "PUT /v1/volumes/{name}/import/initiator"
-})
 public record ImportView(
     boolean incomplete,
     @Nullable String id,
-    @Nullable String source,
+    @Schema(maxLength = 1024) @Nullable String source,
     @Nullable Instant began,
     @Nullable String initiator) {
   public static final ImportView NONE = new ImportView(false, null, null, null, null);

@@ -1,5 +1,6 @@
 package io.sandrift.volume.api.volumes;
 
+import io.sandrift.volume.api.Schema;
 import java.util.List;
 
 /**
@@ -7,4 +8,4 @@ import java.util.List;
  *
  * @param names only the first few
  */
-public record RelativesView(int count, List<String> names) {}
+public record RelativesView(int count, @Schema(ref = "VolumeName") List<String> names) {}

@@ -1,6 +1,7 @@
 package io.sandrift.volume.api.volumes;
 
 import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.Schema;
 
 /** Renames a volume. */
-public record RenameRequest(String name) implements ApiRequest {}
+public record RenameRequest(@Schema(ref = "VolumeName") String name) implements ApiRequest {}

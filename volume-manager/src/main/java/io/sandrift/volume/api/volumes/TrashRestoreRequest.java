@@ -1,6 +1,7 @@
 package io.sandrift.volume.api.volumes;
 
 import io.sandrift.volume.api.ApiRequest;
+import io.sandrift.volume.api.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,4 +9,5 @@ import org.jspecify.annotations.Nullable;
  *
  * @param as its new name; by default the one that it had
  */
-public record TrashRestoreRequest(@Nullable String as) implements ApiRequest {}
+public record TrashRestoreRequest(@Schema(ref = "VolumeName") @Nullable String as)
+    implements ApiRequest {}

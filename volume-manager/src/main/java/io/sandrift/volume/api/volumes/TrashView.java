@@ -1,6 +1,6 @@
 package io.sandrift.volume.api.volumes;
 
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The deleted volumes that can still be restored, the newest first.
  *
- * @param retentionSeconds 0 if deletions are final
+ * @param retentionSeconds for volumes that are deleted at this server now; 0 if deletions are final
  */
-@AnswerOf("GET /v1/trash")
 public record TrashView(long retentionSeconds, List<Entry> volumes) {
 
   /**
@@ -19,11 +18,13 @@ public record TrashView(long retentionSeconds, List<Entry> volumes) {
    *
    * @param name the one that it had
    * @param reservedName the one that it has in the trash
+   * @param until when it is purged, unless its space is needed earlier
+   * @param keepsSnapshots whether its snapshots can be used, and outlive it
    * @param allocatedBytes null if it shares its data with other volumes
    */
   public record Entry(
-      String name,
-      String id,
+      @Schema(ref = "VolumeName") String name,
+      @Schema(format = "uuid") String id,
       String reservedName,
       long sizeBytes,
       Instant deleted,
@@ -31,5 +32,5 @@ public record TrashView(long retentionSeconds, List<Entry> volumes) {
       int snapshots,
       boolean keepsSnapshots,
       @Nullable Long allocatedBytes,
-      Map<String, String> labels) {}
+      @Schema(ref = "Labels") Map<String, String> labels) {}
 }

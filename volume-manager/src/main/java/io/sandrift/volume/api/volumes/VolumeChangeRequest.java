@@ -5,11 +5,13 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.PropertyFields;
 import io.sandrift.volume.api.PropertyValues;
+import io.sandrift.volume.api.Schema;
 import io.sandrift.volume.catalog.VolumeProperty;
 
 /** Changes at least one property or label of a volume. What is left out stays. */
 public record VolumeChangeRequest(
-    @PropertyFields(PropertyFields.Choice.CHANGEABLE) PropertyValues properties, JsonNode labels)
+    @PropertyFields(PropertyFields.Choice.CHANGEABLE) PropertyValues properties,
+    @Schema(ref = "LabelChanges") JsonNode labels)
     implements ApiRequest {
 
   public static VolumeChangeRequest of(PropertyValues properties) {

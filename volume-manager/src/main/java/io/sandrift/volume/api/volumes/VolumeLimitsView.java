@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.volumes;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.MissingServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,13 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A volume's limits, where they come from, and its current I/O.
  *
+ * @param temporary a limit that keeps another volume's minimum; that volume is named if the caller
+ *     may see it
  * @param limits those in force: its own, and otherwise those of its class
+ * @param missing servers that did not answer
  */
-@AnswerOf({
-  "GET /v1/volumes/{name}/limits",
-  "PUT /v1/volumes/{name}/limits",
-  "DELETE /v1/volumes/{name}/limits"
-})
 public record VolumeLimitsView(
     String volume,
     String serviceClass,

@@ -1,6 +1,5 @@
 package io.sandrift.volume.api.volumes;
 
-import io.sandrift.volume.api.AnswerOf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,5 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param total how many match, on all pages
  * @param next the cursor of the following page; null on the last
  */
-@AnswerOf("GET /v1/volumes")
 public record VolumeList(List<VolumeView> volumes, int total, @Nullable String next) {}

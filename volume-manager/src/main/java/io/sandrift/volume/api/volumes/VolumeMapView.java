@@ -1,14 +1,16 @@
 package io.sandrift.volume.api.volumes;
 
-import io.sandrift.volume.api.AnswerOf;
 import io.sandrift.volume.api.OpenEnum;
 import io.sandrift.volume.redundancy.CopyState;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A volume's partition map, by server and by partition. */
-@AnswerOf("GET /v1/volumes/{name}/map")
+/**
+ * A volume's partition map, by server and by partition.
+ *
+ * @param redundancy how safe a volume's data are; left out until the volume is open at this server
+ */
 public record VolumeMapView(
     String volume,
     long version,
@@ -19,9 +21,9 @@ public record VolumeMapView(
   /**
    * What one server has of the volume.
    *
-   * @param partitions how many it leads
+   * @param partitions of which it is the primary
    * @param missing why its extents and bytes aren't known
-   * @param copies of how many partitions it has a copy
+   * @param copies partitions of which it has a replica, or is to have one
    */
   public record Server(
       String server,
@@ -35,6 +37,7 @@ public record VolumeMapView(
    * One partition and its copies.
    *
    * @param server its primary
+   * @param served whether some server leads it now
    * @param copies the state of each server's copy
    */
   public record Partition(

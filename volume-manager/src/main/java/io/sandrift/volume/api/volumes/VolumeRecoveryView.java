@@ -1,6 +1,6 @@
 package io.sandrift.volume.api.volumes;
 
-import io.sandrift.volume.api.AnswerOf;
+import io.sandrift.volume.api.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param of how many partitions the volume has
  * @param mustBeOff the servers that the user must declare switched off
  * @param givenUp the servers whose copies of these partitions are erased if they return
+ * @param unseenDisks absent disks that may have a better copy, as SERVER:DISK; the recovery waits
+ *     for them
+ * @param partitions those that nobody can lead
+ * @param relatives the other volumes of its lineage, if there are any. They share space, partitions
+ *     and replicas
  * @param obstacle only in a preview: why the recovery would be refused
  */
-@AnswerOf({"GET /v1/volumes/{name}/recovery", "POST /v1/volumes/{name}/recovery"})
 public record VolumeRecoveryView(
     String volume,
     String from,
@@ -33,7 +37,11 @@ public record VolumeRecoveryView(
    * A partition that has lost all its in-sync copies.
    *
    * @param copy the state of the chosen server's copy
-   * @param leftFor the server that has a better copy
+   * @param leftFor a running server with a better copy; the partition isn't changed
    */
-  public record Partition(int partition, String copy, String outcome, @Nullable String leftFor) {}
+  public record Partition(
+      int partition,
+      @Schema(values = {"unsure", "stale", "empty"}) String copy,
+      String outcome,
+      @Nullable String leftFor) {}
 }

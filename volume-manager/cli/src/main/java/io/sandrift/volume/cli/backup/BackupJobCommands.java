@@ -196,7 +196,7 @@ final class BackupJobCommands {
           server
               .post(
                   BackupMixin.target(target) + "/collections",
-                  ApiRequest.EMPTY,
+                  ApiRequest.empty(),
                   BackupJobView.class)
               .value();
       JobOptions.printDone(shared, JobOptions.watch(shared, server, job));

@@ -234,11 +234,11 @@ final class BackupRestoreCommands {
               + (isForced ? "&force=true" : "");
       // The answer is a job while a newer backup must be applied, and the standby volume after
       // that.
-      Answer<BackupJobView> answer = server.post(path, ApiRequest.EMPTY, BackupJobView.class);
+      Answer<BackupJobView> answer = server.post(path, ApiRequest.empty(), BackupJobView.class);
       while (!answer.value().operation().links().isEmpty()) {
         shared.warn("a newer backup is applied first; --now doesn't wait for it");
         JobOptions.watch(shared, server, answer.value());
-        answer = server.post(path, ApiRequest.EMPTY, BackupJobView.class);
+        answer = server.post(path, ApiRequest.empty(), BackupJobView.class);
       }
       StandbyView standby = Answer.of(answer.json(), StandbyView.class).value();
       shared.warnAll(standby.warnings());

@@ -93,9 +93,6 @@ final class BulkRestore {
     }
   }
 
-  /**
-   * @param options the fields that each restore's request gets
-   */
   void begin(boolean skipsDamage, long bytesPerSecond) {
     for (Row row : rows) {
       if (row.is(BackupView.State.MISSING)) {

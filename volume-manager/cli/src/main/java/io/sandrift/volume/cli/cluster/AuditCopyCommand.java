@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
 import io.sandrift.volume.api.audit.AuditCopyRequest;
-import io.sandrift.volume.api.audit.AuditCopyView;
+import io.sandrift.volume.api.audit.AuditCopySettingView;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.TextTable;
@@ -31,10 +31,13 @@ final class AuditCopyCommand implements Runnable {
     if (!choice.equals("on") && !choice.equals("off")) {
       throw shared.misuse("give on or off");
     }
-    Answer<AuditCopyView> answer =
+    Answer<AuditCopySettingView> answer =
         shared
             .connect()
-            .put("/v1/audit/copy", new AuditCopyRequest(choice.equals("on")), AuditCopyView.class);
+            .put(
+                "/v1/audit/copy",
+                new AuditCopyRequest(choice.equals("on")),
+                AuditCopySettingView.class);
     shared.print(
         answer, view -> TextTable.headed("SECOND COPY").row(view.enabled() ? "on" : "off"));
     if (answer.value().enabled()) {

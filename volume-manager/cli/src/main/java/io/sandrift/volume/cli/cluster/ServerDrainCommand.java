@@ -46,7 +46,7 @@ public final class ServerDrainCommand implements Runnable {
     Answer<ServerView> begun =
         client.post(
             ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/drain",
-            ApiRequest.EMPTY,
+            ApiRequest.empty(),
             ServerView.class);
     drain.requireUnneeded(
         drain

@@ -44,7 +44,8 @@ public final class ServerUndrainCommand implements Runnable {
       awaitStart(client);
     }
     client.post(
-        ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/undrain", ApiRequest.EMPTY);
+        ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/undrain",
+        ApiRequest.empty());
     spec.commandLine().getOut().println(server + " takes sessions again");
     spec.commandLine().getOut().flush();
   }

@@ -40,7 +40,7 @@ final class DiskDrainCommand implements Runnable {
   @Override
   public void run() {
     DiskCalls calls = new DiskCalls(admin);
-    Answer<DisksView> answer = calls.change(disk, "drain", ApiRequest.EMPTY);
+    Answer<DisksView> answer = calls.change(disk, "drain", ApiRequest.empty());
     calls.print(isDetached ? answer : calls.awaitEnd(disk, DiskView.State.DRAINING));
   }
 }

@@ -80,7 +80,7 @@ public record ServerDisks(AdminClient client, String server) {
       freeBytes -= disk.usedBytes();
     }
     if (freeBytes > 0) {
-      client.post(DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "drain"), ApiRequest.EMPTY);
+      client.post(DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "drain"), ApiRequest.empty());
     }
     return freeBytes > 0;
   }

@@ -106,15 +106,15 @@ final class MirrorApi {
   }
 
   Answer<MirrorView> sync(String mirror) {
-    return act(mirror, "sync", ApiRequest.EMPTY);
+    return act(mirror, "sync", ApiRequest.empty());
   }
 
   Answer<MirrorView> verify(String mirror) {
-    return act(mirror, "verify", ApiRequest.EMPTY);
+    return act(mirror, "verify", ApiRequest.empty());
   }
 
   Answer<MirrorView> adopt(String mirror) {
-    return act(mirror, "adopt", ApiRequest.EMPTY);
+    return act(mirror, "adopt", ApiRequest.empty());
   }
 
   Answer<MirrorDrill> test(String mirror, MirrorDrillRequest request) {

@@ -73,7 +73,7 @@ final class NotifyTestCommand implements Runnable {
           server
               .post(
                   NotifyCommand.path(NotifyCommand.CHANNELS, name) + "/test",
-                  ApiRequest.EMPTY,
+                  ApiRequest.empty(),
                   ChannelTestView.class)
               .value();
       return new Result(sent.name(), sent.sentBy(), null);

@@ -37,7 +37,7 @@ final class RepartitionActionCommands {
   }
 
   private static Answer<PlanRunView> post(AdminClient client, String path) {
-    return client.post(path, ApiRequest.EMPTY, PlanRunView.class);
+    return client.post(path, ApiRequest.empty(), PlanRunView.class);
   }
 
   /** {@code sandrift repartition pause}. */

@@ -32,7 +32,7 @@ final class SessionDisconnectCommand implements Runnable {
   public void run() {
     String path = SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/disconnect";
     shared.print(
-        shared.connect().post(path, ApiRequest.EMPTY, EndedSessionView.class),
+        shared.connect().post(path, ApiRequest.empty(), EndedSessionView.class),
         SessionDisconnectCommand::table);
   }
 

@@ -29,7 +29,7 @@ final class SnapshotPublishCommand implements Runnable {
   @Override
   public void run() {
     Answer<SnapshotView> published =
-        shared.connect().put(snapshot.path() + "/target", ApiRequest.EMPTY, SnapshotView.class);
+        shared.connect().put(snapshot.path() + "/target", ApiRequest.empty(), SnapshotView.class);
     shared.print(published, SnapshotViews::one);
   }
 }

@@ -70,7 +70,7 @@ final class SnapshotRollbackCommand implements Runnable {
                     + force
                     + (acceptsLoss ? "&acceptLoss=true" : "")
                     + (dropsStateBefore ? "&keep=false" : ""),
-                ApiRequest.EMPTY,
+                ApiRequest.empty(),
                 RollbackView.class);
     SnapshotView before = answer.value().before();
     shared.printResult(

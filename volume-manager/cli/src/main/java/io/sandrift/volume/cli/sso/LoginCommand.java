@@ -54,7 +54,7 @@ public final class LoginCommand implements Runnable {
     LoginFile file = options.loginFile(server);
     file.prepare();
     DeviceLoginView begun =
-        server.post("/v1/login/device", ApiRequest.EMPTY, DeviceLoginView.class).value();
+        server.post("/v1/login/device", ApiRequest.empty(), DeviceLoginView.class).value();
     shared.note("Open %s and enter %s.".formatted(begun.url(), begun.userCode()));
     LoginResultView result = await(server, begun);
     SignInView signIn = Objects.requireNonNull(result.signIn());

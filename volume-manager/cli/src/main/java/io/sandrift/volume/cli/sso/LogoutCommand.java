@@ -40,7 +40,7 @@ public final class LogoutCommand implements Runnable {
   /** Ends the sign-in whose token the client sends. Returns false if it had ended before. */
   static boolean end(AdminClient signedIn) {
     try {
-      signedIn.post("/v1/logout", ApiRequest.EMPTY);
+      signedIn.post("/v1/logout", ApiRequest.empty());
       return true;
     } catch (CommandFailure e) {
       if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 401) {

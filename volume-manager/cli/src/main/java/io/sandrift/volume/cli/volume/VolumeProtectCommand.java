@@ -26,7 +26,7 @@ final class VolumeProtectCommand implements Runnable {
   @Override
   public void run() {
     String path = name.path() + "/protection";
-    Answer<VolumeView> volume = shared.connect().put(path, ApiRequest.EMPTY, VolumeView.class);
+    Answer<VolumeView> volume = shared.connect().put(path, ApiRequest.empty(), VolumeView.class);
     shared.print(
         volume,
         any -> TextTable.headed("Volume '" + name + "' is protected from deletion and rollback."));
