@@ -76,7 +76,7 @@ public record BackupContext(
     return countedLosses(volume);
   }
 
-  /** {@link LossCount#count} from the copy in memory. */
+  /** The same from the copy in memory, which may lag. */
   long countedLosses(Volume volume) {
     return catalogCache.map(volume.lineage()).map(map -> map.unpack().losses()).orElse(0L);
   }
