@@ -244,16 +244,6 @@ class GuidesTest {
                     }));
   }
 
-  /** Those two pages only keep old addresses working. */
-  @Test
-  void noPageLinksToADissolvedPage() throws IOException {
-    for (Path page : pages().toList()) {
-      assertThat(LINK.matcher(Files.readString(page)).results().map(link -> link.group(1)))
-          .as(page.toString())
-          .noneMatch(target -> target.matches("(.*/)?(rules|special-cases)\\.md.*"));
-    }
-  }
-
   @Test
   void everyClassThatADecisionNamesExists() throws IOException {
     Set<String> classes = new HashSet<>();

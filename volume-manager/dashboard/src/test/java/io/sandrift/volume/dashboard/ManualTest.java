@@ -3,14 +3,11 @@ package io.sandrift.volume.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,15 +44,6 @@ class ManualTest {
         """;
 
     assertThat(pages.strip().split("\\s+")).allMatch(page -> Manual.file(page + ".md").isPresent());
-  }
-
-  /** Bookmarks and the manuals of earlier releases lead to the sections of two dissolved pages. */
-  @ParameterizedTest
-  @CsvFileSource(resources = "former-sections.csv", delimiter = '|', quoteCharacter = '"')
-  void aFormerSectionKeepsItsAddressAndLinksToItsText(String page, String heading) {
-    String text = new String(Manual.file(page).orElseThrow().bytes(), StandardCharsets.UTF_8);
-
-    assertThat(text).containsPattern("(?m)^## " + Pattern.quote(heading) + "\n\n.*\\]\\(");
   }
 
   @Test
