@@ -61,7 +61,7 @@ class ArchitectureTest {
   }
 
   @ArchTest
-  static void commandsReadNoJsonFieldByName(JavaClasses classes) {
+  static void noRequestOrAnswerIsReadByFieldName(JavaClasses classes) {
     ReadsByName.assertOnlyListedClassesDo(classes);
   }
 
