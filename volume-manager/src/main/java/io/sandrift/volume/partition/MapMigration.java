@@ -5,6 +5,7 @@ import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
@@ -69,13 +70,18 @@ public final class MapMigration {
     PartitionMap map = PartitionMapJson.decode(old.get()).map();
     int version = old.get().getStat().getVersion();
     TransactionOp op = zookeeper.transactionOp();
-    List<CuratorOp> operations =
-        map.volume().equals(id)
-            ? List.of(
-                op.setData().withVersion(version).forPath(path, PartitionMapJson.pointer(id)),
-                MapZnodes.creating(zookeeper, map))
-            // A deleted volume of the same name has left it, and this one isn't placed yet.
-            : List.of(op.delete().withVersion(version).forPath(path));
+    List<CuratorOp> operations = new ArrayList<>();
+    if (map.volume().equals(id)) {
+      operations.add(op.setData().withVersion(version).forPath(path, PartitionMapJson.pointer(id)));
+      // A recovery may bring back a catalog that was saved with half of this transaction. The moved
+      // map is the newer one then.
+      if (Znodes.find(zookeeper, ZooKeeperVolumeCatalog.mapPath(id)).isEmpty()) {
+        operations.add(MapZnodes.creating(zookeeper, map));
+      }
+    } else {
+      // A deleted volume of the same name has left it, and this one isn't placed yet.
+      operations.add(op.delete().withVersion(version).forPath(path));
+    }
     MapZnodes.commitUnlessDeleted(zookeeper, id, operations);
     return true;
   }

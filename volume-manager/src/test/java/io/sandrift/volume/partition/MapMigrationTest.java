@@ -100,6 +100,17 @@ class MapMigrationTest extends WithZooKeeper {
   }
 
   @Test
+  void aRecoveredCatalogWithHalfOfAMigrationKeepsTheMovedMap() {
+    MapMigration.run(zookeeper);
+    PartitionMap moved = moveToB(volume, 0);
+    change(volume, OLD_MAP.formatted(volume.id()));
+
+    MapMigration.run(zookeeper);
+
+    assertThat(mapOf(volume)).isEqualTo(moved);
+  }
+
+  @Test
   void aChangeThatComesBetweenIsKept() {
     migrateOvertakenBy(() -> change(volume, OLD_MAP.formatted(volume.id()).replace("[4,", "[5,")));
 
