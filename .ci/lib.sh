@@ -58,17 +58,9 @@ finish_by() { # NAME DEADLINE
 
 # ---- The programs that the tests drive.
 
-install_programs() {
-  local package missing=() as_root=() packages=(
-    openssl fdisk cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt
-    rsyslog rsyslog-openssl
-    libperl-critic-perl libjson-perl libwww-perl python3-cryptography python3-zstandard chromium chromium-driver
-    prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 nftables e2fsprogs jq rsync
-  )
-  # Debian's packages would conflict with a kubectl or a Node.js that was installed another way.
-  command -v kubectl >/dev/null || packages+=(kubernetes-client)
-  command -v npm >/dev/null || packages+=(nodejs npm)
-  for package in "${packages[@]}"; do
+from_debian() { # PACKAGE...
+  local package missing=() as_root=()
+  for package; do
     dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'install ok installed' || missing+=("$package")
   done
   if ((${#missing[@]})); then
@@ -77,6 +69,19 @@ install_programs() {
     "${as_root[@]}" apt-get update -qq
     DEBIAN_FRONTEND=noninteractive "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
   fi
+}
+
+install_programs() {
+  local packages=(
+    openssl fdisk cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt
+    rsyslog rsyslog-openssl
+    libperl-critic-perl libjson-perl libwww-perl python3-cryptography python3-zstandard chromium chromium-driver
+    prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 nftables e2fsprogs jq rsync
+  )
+  # Debian's packages would conflict with a kubectl or a Node.js that was installed another way.
+  command -v kubectl >/dev/null || packages+=(kubernetes-client)
+  command -v npm >/dev/null || packages+=(nodejs npm)
+  from_debian "${packages[@]}"
   # Debian doesn't have the S3 servers for the tests of backups.
   from_conda weed seaweedfs
   from_conda minio minio-server
@@ -84,10 +89,34 @@ install_programs() {
   from_conda etcd etcd
   from_conda kube-apiserver kubernetes-server
   from_conda kube-controller-manager kubernetes-server
-  provide_keycloak
 }
 
-# The identity provider for the tests of single sign-on. Only Maven Central has it.
+# For the tests of single sign-on, none of which is in the gate.
+provide_identity_providers() {
+  provide_keycloak
+  from_debian sqlite3 lib{cbor0.8,config9,hoel1.4,iddawc1.1,ldap-2.5-0,oath0,rhonabwy1.1,ulfius2.7}
+  unpack_from_debian usr/bin/glewlwyd glewlwyd
+  from_debian lib{apache-session,cache-cache,class-xsaccessor,clone,config-inifiles,email-date-format}-perl \
+    libcrypt-{openssl-bignum,openssl-rsa,openssl-x509,rijndael,urandom}-perl \
+    lib{html-template,json-xs,list-moreutils,mouse,net-cidr,plack,regexp-assemble,string-random,text-unidecode}-perl
+  unpack_from_debian usr/share/lemonldap-ng/bin/lemonldap-ng-sessions liblemonldap-ng-{common,handler,portal}-perl
+}
+
+# For packages whose installation would start a service, with a known password, on all addresses.
+unpack_from_debian() { # PROGRAM PACKAGE...
+  local root=$cache/$2 file
+  if [[ ! -d $root/only ]]; then
+    echo "unpacking ${*:2} in $root"
+    rm -rf "$root" && mkdir -p "$root"
+    (cd "$root" && apt-get download -qq "${@:2}")
+    for file in "$root"/*.deb; do dpkg-deb -x "$file" "$root" && rm "$file"; done
+    mkdir "$root/only"
+    ln -s "../$1" "$root/only/"
+  fi
+  PATH=$root/only:$PATH
+}
+
+# Only Maven Central has it.
 provide_keycloak() {
   local version=26.7.3
   local home=$cache/keycloak-$version

@@ -24,11 +24,13 @@ public enum Program {
   ETCD(conda("etcd"), "etcd"),
   FDISK(debian("fdisk"), "sfdisk partx"),
   GCC(debian("gcc libc6-dev"), "gcc", "echo '#include <stdio.h>' | \"$0\" -E -"),
+  GLEWLWYD(unpacked("glewlwyd"), "glewlwyd sqlite3"),
   IP(debian("iproute2"), "ip"),
   JQ(debian("jq"), "jq"),
   KEYCLOAK("unpack org.keycloak:keycloak-quarkus-dist from Maven Central", "kc.sh"),
   KUBECTL(debian("kubernetes-client"), "kubectl"),
   KUBERNETES(conda("kubernetes-server"), "kube-apiserver kube-controller-manager"),
+  LEMONLDAP(unpacked("liblemonldap-ng-portal-perl"), "lemonldap-ng-sessions plackup"),
   LIBISCSI(debian("libiscsi-bin"), "iscsi-ls iscsi-inq iscsi-perf iscsi-swp iscsi-test-cu"),
   MINIO(conda("minio-server"), "minio"),
   NFT(debian("nftables"), "nft"),
@@ -99,6 +101,14 @@ public enum Program {
     }
   }
 
+  /**
+   * The file of the first command, for finding the program's other files. Call {@link #require}
+   * first.
+   */
+  public Path location() throws IOException {
+    return TestPath.onMachine(commands.split(" ", 2)[0]).findFirst().orElseThrow().toRealPath();
+  }
+
   private boolean isComplete(Path command) {
     if (probe == null) {
       return true;
@@ -118,6 +128,10 @@ public enum Program {
 
   private static String debian(String packages) {
     return "apt-get install " + packages;
+  }
+
+  private static String unpacked(String name) {
+    return "unpack Debian's " + name + ", as '.ci/run sso' does";
   }
 
   private static String conda(String packages) {
