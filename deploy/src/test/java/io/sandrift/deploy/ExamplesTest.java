@@ -33,7 +33,8 @@ class ExamplesTest {
   @Test
   void theExampleOfTheApiPageCompiles() throws Exception {
     String page = Files.readString(Path.of("..", "docs", "api.md"));
-    int start = page.indexOf("```java\n") + "```java\n".length();
+    int start =
+        page.indexOf("```java\n", page.indexOf("## The Java client")) + "```java\n".length();
     String example = page.substring(start, page.indexOf("```", start));
 
     assertCompiles(List.of(Files.writeString(classes.resolve("FirstBlock.java"), example)));
