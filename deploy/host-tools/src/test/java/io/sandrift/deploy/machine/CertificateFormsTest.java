@@ -23,7 +23,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificateFormsTest {
 
@@ -52,14 +52,21 @@ class CertificateFormsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'\n  ', indentation", "'', line breaks"})
-  void aKeyWithOtherLinesThanPemHasIsRefusedWithTheCause(String lineEnd, String cause)
-      throws Exception {
+  @ValueSource(strings = {"\n  ", "\r\n\t", " ", ""})
+  void aKeyIsReadWhateverATemplateHasMadeOfItsLines(String lineEnd) throws Exception {
     Path certificate = Files.writeString(directory.resolve("root"), PemFiles.text(root));
     Path key = Files.writeString(directory.resolve("key"), withKey(root).replace("\n", lineEnd));
 
+    assertThat(PemFiles.pair(certificate, key).getPrivateKey()).isEqualTo(keys.getPrivate());
+  }
+
+  @Test
+  void aKeyThatIsCutShortIsRefusedWithItsFile() throws Exception {
+    Path certificate = Files.writeString(directory.resolve("root"), PemFiles.text(root));
+    Path key = Files.writeString(directory.resolve("key"), "-----BEGIN PRIVATE KEY-----\nMIIE");
+
     assertThatThrownBy(() -> PemFiles.pair(certificate, key))
-        .hasMessageContainingAll(key.toString(), cause);
+        .hasMessageContainingAll(key.toString(), "can't be read");
   }
 
   @Test

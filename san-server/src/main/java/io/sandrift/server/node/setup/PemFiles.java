@@ -43,6 +43,9 @@ public final class PemFiles {
   /** Where a key begins. The parser would refuse some of what may precede it, as DH PARAMETERS. */
   private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
 
+  /** The parser needs these on lines of their own. It ignores all other white space. */
+  private static final Pattern BOUNDARY = Pattern.compile("-----(?:BEGIN|END) [A-Z ]+-----");
+
   private PemFiles() {}
 
   /**
@@ -202,20 +205,16 @@ public final class PemFiles {
     if (!key.find()) {
       throw new IOException("there is no PRIVATE KEY in " + file);
     }
-    try (PEMParser parser = new PEMParser(new StringReader(text.substring(key.start())))) {
+    String lines = BOUNDARY.matcher(text.substring(key.start())).replaceAll("\n$0\n");
+    try (PEMParser parser = new PEMParser(new StringReader(lines))) {
       Object read = parser.readObject();
       if (read instanceof PEMKeyPair pair) {
         return new JcaPEMKeyConverter().getPrivateKey(pair.getPrivateKeyInfo());
       } else if (read instanceof PrivateKeyInfo info) {
         return new JcaPEMKeyConverter().getPrivateKey(info);
-      } else if (read == null) {
-        throw new IOException("it has no line breaks");
       }
     } catch (IOException e) {
-      throw new IOException(
-          "the key in %s can't be read (%s); expected complete PEM without indentation"
-              .formatted(file, e.getMessage()),
-          e);
+      throw new IOException("the key in %s can't be read (%s)".formatted(file, e.getMessage()), e);
     }
     throw new IOException("the key in " + file + " has a password");
   }
