@@ -109,7 +109,11 @@ public final class Times {
 
   private static Optional<Instant> onCalendar(String typed, ZonedDateTime now) {
     String text =
-        typed.replace("noon", "12:00").replace("midnight", "0:00").replaceFirst("utc|gmt", "z");
+        typed
+            .replace("noon", "12:00")
+            .replace("midnight", "0:00")
+            .replaceFirst("utc|gmt", "z")
+            .replaceFirst("\\b(sep|tue|thu)(t|s|rs?)\\b", "$1");
     if (text.isEmpty()) {
       return Optional.empty();
     }
