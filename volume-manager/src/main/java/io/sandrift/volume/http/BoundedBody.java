@@ -1,8 +1,9 @@
 package io.sandrift.volume.http;
 
+import java.io.ByteArrayOutputStream;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +20,11 @@ final class BoundedBody implements HttpResponse.BodySubscriber<Void>, AutoClosea
   private final int maxBytes;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  /** Guarded by this, like the count. */
-  private final List<ByteBuffer> parts = new ArrayList<>();
+  /**
+   * A copy, because the client's buffers may be far larger than the bytes that they bring. Guarded
+   * by this, like the count.
+   */
+  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
   private long receivedBytes;
 
@@ -35,13 +39,8 @@ final class BoundedBody implements HttpResponse.BodySubscriber<Void>, AutoClosea
     return receivedBytes;
   }
 
-  synchronized HttpAnswer answer(HttpResponse<?> response) {
-    ByteBuffer body = ByteBuffer.allocate((int) Math.min(receivedBytes, maxBytes));
-    for (ByteBuffer part : parts) {
-      body.put(part.slice(part.position(), Math.min(part.remaining(), body.remaining())));
-    }
-    return new HttpAnswer(
-        response.statusCode(), response.headers(), body.array(), receivedBytes > maxBytes);
+  synchronized HttpAnswer answer(int status, HttpHeaders headers) {
+    return new HttpAnswer(status, headers, bytes.toByteArray(), receivedBytes > maxBytes);
   }
 
   @Override
@@ -64,9 +63,11 @@ final class BoundedBody implements HttpResponse.BodySubscriber<Void>, AutoClosea
 
   /** Returns whether the body is still within the limit. */
   private synchronized boolean keep(List<ByteBuffer> buffers) {
-    if (receivedBytes <= maxBytes) {
-      parts.addAll(buffers);
-      receivedBytes += buffers.stream().mapToLong(ByteBuffer::remaining).sum();
+    for (ByteBuffer buffer : buffers) {
+      receivedBytes += buffer.remaining();
+      byte[] part = new byte[Math.min(buffer.remaining(), maxBytes - bytes.size())];
+      buffer.get(part);
+      bytes.writeBytes(part);
     }
     return receivedBytes <= maxBytes;
   }

@@ -135,7 +135,8 @@ public final class HttpSender {
       while (true) {
         long before = body.receivedBytes();
         try {
-          return body.answer(sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+          HttpResponse<Void> response = sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+          return body.answer(response.statusCode(), response.headers());
         } catch (TimeoutException e) {
           if (body.receivedBytes() - before < minProgressBytes) {
             throw new HttpTimeoutException("no answer in time");
