@@ -333,6 +333,16 @@ class LocalityTest {
   }
 
   @Test
+  void theOutlookSaysThatAVolumeWasSharedLately() {
+    ModelVolume volume = gathered(SMALL);
+    volume.sessions = List.of(A, B);
+    cluster.run(35 * MINUTE);
+    volume.sessions = List.of(A);
+    cluster.run(MINUTE);
+    assertThat(cluster.outlook(volume).inWords()).contains("share", "did within the last day");
+  }
+
+  @Test
   void heatSpreadsAVolumeAndLocalityDoesNotUndoThat() {
     ModelVolume volume = gathered(SMALL);
     volume.demand = 4.5 * SPEED;

@@ -17,7 +17,7 @@ public record LocalityOutlook(
   /** Why a volume's partitions aren't copied to its session. */
   public enum Obstacle {
     STRIPED("the volume is to stay striped"),
-    SHARED("several sessions or linked clones share the volume"),
+    SHARED("several sessions or linked clones share the volume, or did within the last day"),
     MODE("the planner isn't in the mode 'full'"),
     OVERRULED("heat, space, a repair or a plan has moved its primaries within the last day"),
     SHORT_STAY("its session hasn't stayed at this server for long enough"),
