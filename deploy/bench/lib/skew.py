@@ -125,7 +125,8 @@ def main() -> bool:
         rates += cluster.measure(SETTLED_SECONDS, options.verbose)
         moved = [now - then for now, then in zip(cluster.host_bytes(), before, strict=True)]
         slowest = min(moved) / statistics.mean(moved)
-        soon, settled = rates[20 // WINDOW_SECONDS], statistics.median(rates[-SETTLED_SECONDS // WINDOW_SECONDS :])
+        soon = rates[20 // WINDOW_SECONDS]
+        settled = statistics.median(rates[-SETTLED_SECONDS // WINDOW_SECONDS :])
         places, false_alerts = cluster.places(), sorted(cluster.alerts & FALSE_ALERTS)
         # On one link, each write enters two servers.
         limit = len(machines) * MBIT / (2 if options.work == "write" and not is_apart else 1)
