@@ -102,7 +102,31 @@ provide_identity_providers() {
   unpack_from_debian usr/share/lemonldap-ng/bin/lemonldap-ng-sessions liblemonldap-ng-{common,handler,portal}-perl
 }
 
-# For packages whose installation would start a service, with a known password, on all addresses.
+# For the tests of the forwarded audit log, none of which is in the gate.
+provide_log_receivers() {
+  from_debian haproxy lib{cap2,glib2.0-0,ivykis0,json-c5,net1,pcre3,wrap0}
+  unpack_from_debian usr/sbin/syslog-ng syslog-ng-core
+  provide_opensearch
+}
+
+# Only Maven Central has it, as the minimal distribution for the tests of plugins.
+provide_opensearch() {
+  local version=2.19.3
+  local home=$cache/opensearch-$version
+  if [[ ! -e $home/only/opensearch ]]; then
+    echo "installing OpenSearch in $home"
+    mvn --batch-mode --quiet --non-recursive dependency:copy -DoutputDirectory="$cache" \
+      -Dartifact="org.opensearch.distribution.integ-test-zip:opensearch:$version:zip"
+    (cd "$cache" && jar -xf "opensearch-$version.zip" && rm "opensearch-$version.zip")
+    chmod +x "$home/bin/opensearch"
+    mkdir -p "$home/only"
+    ln -sf ../bin/opensearch "$home/only/"
+  fi
+  PATH=$home/only:$PATH
+}
+
+# For packages that conflict with an installed one, or whose installation would start a service, with
+# a known password, on all addresses.
 unpack_from_debian() { # PROGRAM PACKAGE...
   local root=$cache/$2 file
   if [[ ! -d $root/only ]]; then
