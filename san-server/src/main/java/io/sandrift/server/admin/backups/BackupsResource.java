@@ -228,7 +228,7 @@ public final class BackupsResource implements AdminResource {
     BackupRestoreRequest body = exchange.body(BackupRestoreRequest.class);
     boolean isStandby = body.standby();
     boolean skipsDamage = body.skipDamaged();
-    if (isStandby && (skipsDamage || body.backup() != null)) {
+    if (isStandby && (skipsDamage || body.backup().isPresent())) {
       throw new Problem(422, "a standby volume takes the newest backup, and skips no damage");
     }
     boolean isForced = body.force();
@@ -242,8 +242,7 @@ public final class BackupsResource implements AdminResource {
             rate(body.bytesPerSecond()),
             skipsDamage);
     Restores.Source source =
-        new Restores.Source(
-            body.volume(), Objects.requireNonNullElse(body.backup(), ""), body.acceptLoss());
+        new Restores.Source(body.volume(), body.backup().orElse(""), body.acceptLoss());
     Volume into = body.into() != null ? volume(body.into()) : null;
     Restores.Begun begun =
         into == null

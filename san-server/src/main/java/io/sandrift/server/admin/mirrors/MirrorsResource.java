@@ -24,7 +24,6 @@ import io.sandrift.volume.api.mirrors.MirrorView;
 import io.sandrift.volume.api.mirrors.PromotionRequest;
 import io.sandrift.volume.catalog.Volume;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -142,16 +141,14 @@ public final class MirrorsResource implements AdminResource {
   private void promote(Exchange exchange) {
     PromotionRequest body = exchange.optionalBody(PromotionRequest.class);
     if (!body.force()) {
-      if (body.point() != null) {
+      if (body.point().isPresent()) {
         throw new Problem(422, "point needs force, since the writes after that point are left out");
       }
       exchange.answer(view(exchange, mirroring.roles().promote(name(exchange))));
       return;
     }
     Mirror mirror =
-        mirroring
-            .roles()
-            .force(name(exchange), Objects.requireNonNullElse(body.point(), ""), body.acceptLoss());
+        mirroring.roles().force(name(exchange), body.point().orElse(""), body.acceptLoss());
     ObjectNode opened = Json.MAPPER.createObjectNode();
     mirror
         .newestPoint()

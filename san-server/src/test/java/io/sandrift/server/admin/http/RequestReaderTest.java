@@ -9,6 +9,8 @@ import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Default;
 import io.sandrift.volume.api.Expected;
 import io.sandrift.volume.api.NonNegative;
+import io.sandrift.volume.api.backups.BackupRestoreRequest;
+import io.sandrift.volume.api.mirrors.PromotionRequest;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +82,27 @@ class RequestReaderTest {
             Problem.class, problem -> assertThat(problem.status()).isEqualTo(status));
   }
 
+  @Test
+  void aNullBackupIsNotTakenForTheNewest() throws Exception {
+    ObjectNode body = json("{'volume':'db','into':'db','backup':null}");
+
+    assertThatThrownBy(() -> RequestReader.read(body, BackupRestoreRequest.class))
+        .hasMessage("field 'backup' is missing or no string");
+  }
+
+  @Test
+  void aNullRecoveryPointIsNotTakenForTheNewest() throws Exception {
+    ObjectNode body = json("{'force':true,'point':null}");
+
+    assertThatThrownBy(() -> RequestReader.read(body, PromotionRequest.class))
+        .hasMessage("field 'point' is missing or no string");
+  }
+
   private static Order read(String quoted) throws Exception {
-    return RequestReader.read(
-        (ObjectNode) Json.MAPPER.readTree(quoted.replace('\'', '"')), Order.class);
+    return RequestReader.read(json(quoted), Order.class);
+  }
+
+  private static ObjectNode json(String quoted) throws Exception {
+    return (ObjectNode) Json.MAPPER.readTree(quoted.replace('\'', '"'));
   }
 }

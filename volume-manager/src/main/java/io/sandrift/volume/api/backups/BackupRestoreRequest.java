@@ -3,6 +3,7 @@ package io.sandrift.volume.api.backups;
 import io.sandrift.volume.api.ApiRequest;
 import io.sandrift.volume.api.Default;
 import io.sandrift.volume.api.NonNegative;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupRestoreRequest(
     String volume,
-    @Nullable String backup,
+    Optional<String> backup,
     @Nullable String as,
     @Nullable String into,
     boolean force,

@@ -1,7 +1,7 @@
 package io.sandrift.volume.api.mirrors;
 
 import io.sandrift.volume.api.ApiRequest;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Promotes a mirror.
@@ -10,5 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param acceptLoss even if that point is marked as damaged
  * @param point with force: open this recovery point
  */
-public record PromotionRequest(boolean force, boolean acceptLoss, @Nullable String point)
+public record PromotionRequest(boolean force, boolean acceptLoss, Optional<String> point)
     implements ApiRequest {}

@@ -11,6 +11,7 @@ import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,7 +139,7 @@ final class BackupRestoreCommands {
           source.path(),
           new BackupRestoreRequest(
               volume,
-              backup,
+              Optional.ofNullable(backup),
               source.newName(),
               into == null ? null : into.value(),
               isForced,
@@ -183,7 +184,7 @@ final class BackupRestoreCommands {
           source.path(),
           new BackupRestoreRequest(
               volume,
-              /* backup= */ null,
+              /* backup= */ Optional.empty(),
               source.newName(),
               /* into= */ null,
               /* force= */ false,

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -108,7 +109,7 @@ final class BulkRestore {
     BackupRestoreRequest request =
         new BackupRestoreRequest(
             row.backup.volumeId(),
-            row.backup.id(),
+            Optional.of(row.backup.id()),
             /* as= */ null,
             /* into= */ null,
             /* force= */ false,

@@ -117,7 +117,8 @@ final class MirrorPromoteCommand implements Runnable {
   }
 
   private PromotionRequest request() {
-    return new PromotionRequest(isForced, acceptsLoss, point == null ? null : point.strip());
+    return new PromotionRequest(
+        isForced, acceptsLoss, Optional.ofNullable(point).map(String::strip));
   }
 
   private boolean needsPromotion(MirrorView mirror) {
