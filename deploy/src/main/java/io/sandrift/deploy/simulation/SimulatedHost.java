@@ -118,7 +118,7 @@ final class SimulatedHost {
   void moveTo(ServerId other, Instant now) {
     server = other;
     since = now;
-    flow = route();
+    reroute();
   }
 
   void handOver(int partition, ServerId to) {
@@ -135,7 +135,15 @@ final class SimulatedHost {
   private void place(int partition, List<ServerId> holders) {
     partitions.set(partition, holders);
     spread = DataSpread.of(partitions);
+    reroute();
+  }
+
+  /** The last second's figures stay, since the servers have yet to report them. */
+  private void reroute() {
+    Flow before = flow;
     flow = route();
+    flow.rate = before.rate;
+    flow.latencySeconds = before.latencySeconds;
   }
 
   private Flow route() {

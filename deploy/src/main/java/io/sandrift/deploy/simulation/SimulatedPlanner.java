@@ -238,9 +238,7 @@ final class SimulatedPlanner {
     Map<ServerId, List<VolumeLoad>> volumes = new HashMap<>();
     for (SimulatedHost host : hosts) {
       addCopies(host, unsettled, disks);
-      if (host.flow().rate > 0) {
-        volumes.computeIfAbsent(host.server(), first -> new ArrayList<>()).add(load(host));
-      }
+      volumes.computeIfAbsent(host.server(), first -> new ArrayList<>()).add(load(host));
     }
     List<SimulatedLink> latestFirst =
         network.links().stream()

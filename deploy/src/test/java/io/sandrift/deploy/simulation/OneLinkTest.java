@@ -172,6 +172,22 @@ class OneLinkTest {
     assertSettlesAt(0.68, cluster, Duration.ofMinutes(4));
   }
 
+  @Test
+  void thePlannerKnowsOfIdleSessions() {
+    LinkSimulation cluster = new Cluster(3, Locality.AUTO, "1", true).start();
+    cluster.hosts.forEach(host -> host.demand = 0);
+    assertThat(cluster.run(Duration.ofSeconds(30)).handovers()).isPositive();
+  }
+
+  @Test
+  void aHostDoesNotSeemIdleAfterItsDataHaveMoved() {
+    LinkSimulation cluster = new Cluster().start();
+    cluster.run(Duration.ofSeconds(1));
+    SimulatedHost host = cluster.hosts.get(0);
+    host.handOver(0, host.holders(0).get(1));
+    assertThat(host.flow().rate).isPositive();
+  }
+
   /** The planner copies each partition three times a day at most. */
   @Tag("long")
   @ParameterizedTest
