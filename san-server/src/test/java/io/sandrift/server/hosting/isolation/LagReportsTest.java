@@ -25,6 +25,15 @@ class LagReportsTest {
   }
 
   @Test
+  void anEmptyPingLeavesTheLastReportAlone() {
+    reports.read(B, new byte[] {0, 4, 0});
+
+    reports.read(B, new byte[0]);
+
+    assertThat(stretch.reportedBy(B)).isEqualTo(4);
+  }
+
+  @Test
   void aServerThatKeepsPausingSaysSoAndStaysOutUnlessAnotherDoesToo() {
     assertThat(reports.keepsPausing()).isFalse();
     assertThat(reports.write(5)).startsWith(5).endsWith(0);
