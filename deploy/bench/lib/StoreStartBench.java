@@ -117,7 +117,7 @@ final class StoreStartBench {
     for (long first = 0; first < slots; first += perFile) {
       Path path = family.path(family.fileIndexOf(first));
       long length = Math.min(perFile, slots - first) * family.slotBytes();
-      try (ChecksummedFile file = files.open(path)) {
+      try (ChecksummedFile file = files.open(path, spans -> {})) {
         file.write(ByteBuffer.allocate(BlockMasks.BYTES), length - BlockMasks.BYTES);
         file.upkeep().finish();
       }

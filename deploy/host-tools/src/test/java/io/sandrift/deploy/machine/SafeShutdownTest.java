@@ -66,7 +66,10 @@ class SafeShutdownTest {
   }
 
   private void shutDownWithHostAt(String address) {
-    answer("/v1/sessions", "{\"sessions\": [{\"address\": \"%s\"}]}".formatted(address));
+    answer(
+        "/v1/sessions",
+        "{\"sessions\": [{\"address\": \"%s\", \"since\": \"2027-01-01T00:00:00Z\"}]}"
+            .formatted(address));
     AdminClient client =
         AdminClient.trusting(
             "http://127.0.0.1:" + api.getAddress().getPort(),
