@@ -97,6 +97,7 @@ provide_identity_providers() {
   from_debian sqlite3 lib{cbor0.8,config9,hoel1.4,iddawc1.1,ldap-2.5-0,oath0,rhonabwy1.1,ulfius2.7}
   unpack_from_debian usr/bin/glewlwyd glewlwyd
   from_debian lib{apache-session,cache-cache,class-xsaccessor,clone,config-inifiles,email-date-format}-perl \
+    lib{gd-securityimage,image-magick,io-string}-perl \
     libcrypt-{openssl-bignum,openssl-rsa,openssl-x509,rijndael,urandom}-perl \
     lib{html-template,json-xs,list-moreutils,mouse,net-cidr,plack,regexp-assemble,string-random,text-unidecode}-perl
   unpack_from_debian usr/share/lemonldap-ng/bin/lemonldap-ng-sessions liblemonldap-ng-{common,handler,portal}-perl

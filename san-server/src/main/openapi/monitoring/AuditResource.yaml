@@ -5,7 +5,7 @@ paths:
       operationId: searchAudit
       summary: "What happened, the newest first: changes, refused logins, lost servers, alerts"
       parameters:
-        - {name: user, in: query, description: only this user's, schema: {type: string}}
+        - {name: user, in: query, description: only this user's or subject's, schema: {type: string}}
         - name: action
           in: query
           description: "only what has this in its action, such as drain, or DELETE"

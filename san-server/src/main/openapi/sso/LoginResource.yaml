@@ -6,9 +6,9 @@ paths:
       summary: The ways to sign in that this cluster offers
       responses:
         200:
-          description: Both are false while single sign-on is off
+          description: All are false while single sign-on is off
           record: LoginFlowsView
-          example: {browser: true, device: true}
+          example: {browser: true, device: false, loopback: true}
       problems: [429]
   /v1/login/browser:
     post:

@@ -19,7 +19,7 @@ paths:
               roles: [{role: admin, group: /storage-admins}]
               scopes: []
               redirects: ["https://192.0.2.100:8480/"]
-              deviceFlow: true
+              deviceFlow: false
               lifetimeSeconds: 28800
     put:
       operationId: configureSso

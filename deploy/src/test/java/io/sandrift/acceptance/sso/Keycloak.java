@@ -93,6 +93,7 @@ final class Keycloak implements AutoCloseable {
       String realm =
           new String(file.readAllBytes(), StandardCharsets.UTF_8)
               .replace("$REDIRECT", redirect)
+              .replace("$LOOPBACK", RunningLogin.REDIRECT)
               .replace("$SECRET", CLIENT_SECRET)
               .replace("$PASSWORD", PASSWORD);
       HttpResponse<String> answer =

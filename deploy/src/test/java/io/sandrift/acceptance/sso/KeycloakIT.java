@@ -18,9 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.regex.MatchResult;
 import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -115,7 +113,7 @@ class KeycloakIT {
     browser.click("#sso");
     enterPassword("eve");
 
-    dashboard.awaitText("#sso-refusal", "the ID token has no claim 'groups'");
+    dashboard.awaitText("#sso-refusal", "the provider gives no claim 'groups'");
     Awaitility.await()
         .atMost(SOON)
         .until(() -> run(rootToken, 0, "audit --kind login -o json").contains("no claim 'groups'"));
@@ -218,11 +216,35 @@ class KeycloakIT {
 
   @Test
   @Order(10)
-  void theCommandLineCanBeSwitchedOffAndOnAgain() throws Exception {
-    run(rootToken, 0, "sso set --device-flow off");
+  void theDeviceFlowWorksOnceItIsSwitchedOn() throws Exception {
+    assertThat(run(rootToken, 0, "sso set --device-flow on")).containsPattern("Device flow +on");
+    Path token = files.resolve("on-device");
 
-    assertThat(run(files.resolve("none"), 4, "login")).contains("switched off");
-    assertThat(run(rootToken, 0, "sso set --device-flow on")).containsPattern("Command line +on");
+    try (RunningLogin login = new RunningLogin(admin(), token)) {
+      MatchResult shown = login.pageAndCode();
+      SECRETS.add(shown.group(2));
+      leaveKeycloak();
+      browser.go(shown.group(1));
+      browser.choose("device_user_code", shown.group(2));
+      browser.click("form [type=submit]");
+      enterPassword("bob");
+      browser.click("[name=accept]");
+
+      assertThat(login.finish(0)).contains("sso:bob@example.com (viewer)");
+    }
+    run(rootToken, 0, "sso set --device-flow off");
+    run(token, 6, "volume list");
+  }
+
+  @Test
+  @Order(10)
+  void aWrongSecretIsNotStored() throws Exception {
+    assertThat(
+            run(
+                rootToken,
+                4,
+                "sso set --client-secret-file " + secretFile("wrong", "a-wrong-secret")))
+        .contains("nobody could sign in", "--yes");
   }
 
   @Test
@@ -299,37 +321,15 @@ class KeycloakIT {
     browser.click("#kc-login");
   }
 
-  /** Runs {@code sandrift login} as a process, confirms its code, and returns its output. */
+  /** Runs {@code sandrift login}, signs in at its page, and returns its output. */
   private static String login(String user, Path token) throws Exception {
-    Path output = files.resolve("login.log");
-    Process process =
-        new ProcessBuilder(
-                Sandrift.command("login", "--admin", admin(), "--token-file", token.toString()))
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      Pattern prompt = Pattern.compile("Open (\\S+) and enter (\\S+)\\.");
-      Matcher shown =
-          Awaitility.await()
-              .atMost(SOON)
-              .until(
-                  () -> prompt.matcher(Files.readString(output)),
-                  found -> found.find(0) || !process.isAlive());
-      assertThat(Files.readString(output)).containsPattern(prompt);
-      SECRETS.add(shown.group(2));
+    try (RunningLogin login = new RunningLogin(admin(), token)) {
       leaveKeycloak();
-      browser.go(shown.group(1));
-      browser.choose("device_user_code", shown.group(2));
-      browser.click("form [type=submit]");
+      browser.go(login.page());
       enterPassword(user);
-      browser.click("[name=accept]");
-      assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-      assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+      String output = login.finish(0);
       SECRETS.add(Files.readAllLines(token).get(0));
-      return Files.readString(output);
-    } finally {
-      process.destroyForcibly();
+      return output;
     }
   }
 }

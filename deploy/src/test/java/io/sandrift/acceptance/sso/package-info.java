@@ -1,4 +1,4 @@
-/** Tests of single sign-on against a real identity provider. */
+/** Tests of single sign-on against real identity providers. */
 @NullMarked
 package io.sandrift.acceptance.sso;
 

@@ -107,7 +107,9 @@ final class LoginResource implements AdminResource {
     Optional<SsoSettings> settings = tables.settings();
     exchange.answer(
         new LoginFlowsView(
-            settings.isPresent(), settings.map(SsoSettings::deviceFlow).orElse(false)));
+            settings.isPresent(),
+            settings.map(SsoSettings::deviceFlow).orElse(false),
+            settings.isPresent()));
   }
 
   private void beginInBrowser(Exchange exchange) {

@@ -1,13 +1,11 @@
 package io.sandrift.server.admin.sso;
 
 import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jwt.JWT;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
 import com.nimbusds.oauth2.sdk.AuthorizationGrant;
 import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.ParseException;
-import com.nimbusds.oauth2.sdk.ResponseMode;
 import com.nimbusds.oauth2.sdk.ResponseType;
 import com.nimbusds.oauth2.sdk.Scope;
 import com.nimbusds.oauth2.sdk.TokenRequest;
@@ -27,15 +25,21 @@ import com.nimbusds.oauth2.sdk.id.State;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.oauth2.sdk.token.AccessToken;
+import com.nimbusds.oauth2.sdk.util.URLUtils;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import io.sandrift.server.iscsi.access.SecretCipher;
+import io.sandrift.volume.api.sso.LoopbackRedirect;
 import io.sandrift.volume.text.Words;
 import java.net.URI;
 import java.security.GeneralSecurityException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +53,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Provider {
 
-  /** The answer about a device code: the person, or none while the provider waits for them. */
-  record Poll(@Nullable Person person, boolean slowDown) {}
+  /** What a code was exchanged for: the person of the ID token, and the key to their UserInfo. */
+  record Grant(Person person, AccessToken access) {
+    @Override
+    public String toString() {
+      return "a grant for " + person.subject();
+    }
+  }
+
+  /** The answer about a code. It has no grant while the provider waits for the person. */
+  record Poll(@Nullable Grant grant, boolean slowDown) {}
 
   private final ProviderHttp http;
   private final SecretCipher cipher;
@@ -90,18 +102,39 @@ final class Provider {
     safe("authorization endpoint", metadata.getAuthorizationEndpointURI());
     safe("token endpoint", metadata.getTokenEndpointURI());
     keys();
-    authentication();
+    secret(client);
   }
 
-  /** The page at which a browser signs in. */
+  /**
+   * Tries the client's id and secret with a code that was never issued. Most providers check the
+   * client first; with the others, this finds nothing.
+   *
+   * @return the provider's words, if it refuses the client
+   */
+  Optional<String> refusalOfClient() {
+    AuthorizationGrant grant =
+        new AuthorizationCodeGrant(
+            new AuthorizationCode(),
+            URI.create(LoopbackRedirect.at(LoopbackRedirect.DEFAULT_PORT)),
+            new CodeVerifier());
+    HTTPResponse answer =
+        http.sendOnce(tokenRequest(client, grant).build().toHTTPRequest(), client.authority());
+    ErrorObject error = ErrorObject.parse(answer);
+    // With another status than 401, unauthorized_client may only be about the redirect address.
+    boolean isRefused =
+        "invalid_client".equals(error.getCode())
+            || (isOfClient(error) && answer.getStatusCode() == HTTPResponse.SC_UNAUTHORIZED);
+    return isRefused ? Optional.of(quoted(error)) : Optional.empty();
+  }
+
+  /**
+   * The page at which a browser signs in. The code returns in the query, the only mode that every
+   * client may use. PKCE makes it useless to whoever reads it in a log.
+   */
   URI authorizationUrl(Ticket ticket) {
-    // A browser sends no fragment to a server, so no proxy can log the code.
-    List<ResponseMode> modes = metadata.getResponseModes();
-    boolean hasFragment = modes != null && modes.contains(ResponseMode.FRAGMENT);
     return new AuthenticationRequest.Builder(
             ResponseType.CODE, scope(), new ClientID(client.id()), URI.create(ticket.redirect()))
         .endpointURI(safe("authorization endpoint", metadata.getAuthorizationEndpointURI()))
-        .responseMode(hasFragment ? ResponseMode.FRAGMENT : null)
         .state(new State(ticket.state()))
         .nonce(new Nonce(ticket.nonce()))
         .codeChallenge(new CodeVerifier(ticket.verifier()), CodeChallengeMethod.S256)
@@ -109,15 +142,17 @@ final class Provider {
         .toURI();
   }
 
-  Person redeem(Ticket ticket, String code) {
+  /** Reads the keys first, so that a failure to read them doesn't waste the code. */
+  Grant redeem(Ticket ticket, String code) {
+    JWKSet keys = keys();
     AuthorizationGrant grant =
         new AuthorizationCodeGrant(
             new AuthorizationCode(code),
             URI.create(ticket.redirect()),
             new CodeVerifier(ticket.verifier()));
-    HTTPResponse answer = send(tokenRequest(grant).build().toHTTPRequest());
+    HTTPResponse answer = send(tokenRequest(client, grant).build().toHTTPRequest());
     requireSuccess(answer, code, ticket.verifier());
-    return IdTokenCheck.validate(idToken(answer), client, keys(), new Nonce(ticket.nonce()));
+    return grant(answer, client, keys, new Nonce(ticket.nonce()));
   }
 
   /** Keycloak can require PKCE in this flow too. Other providers ignore its parameters. */
@@ -125,18 +160,24 @@ final class Provider {
     URI endpoint =
         safe("endpoint for the device flow", metadata.getDeviceAuthorizationEndpointURI());
     CodeChallengeMethod method = CodeChallengeMethod.S256;
-    HTTPResponse answer =
-        send(
-            authentication()
-                .map(DeviceAuthorizationRequest.Builder::new)
-                .orElseGet(() -> new DeviceAuthorizationRequest.Builder(new ClientID(client.id())))
-                .endpointURI(endpoint)
-                .scope(scope())
-                .customParameter("code_challenge_method", method.getValue())
-                .customParameter(
-                    "code_challenge", CodeChallenge.compute(method, verifier).getValue())
-                .build()
-                .toHTTPRequest());
+    SsoSettings.Client device = client.ofDevice();
+    HTTPRequest request =
+        authentication(device)
+            .map(DeviceAuthorizationRequest.Builder::new)
+            .orElseGet(() -> new DeviceAuthorizationRequest.Builder(new ClientID(device.id())))
+            .endpointURI(endpoint)
+            .scope(scope())
+            .customParameter("code_challenge_method", method.getValue())
+            .customParameter("code_challenge", CodeChallenge.compute(method, verifier).getValue())
+            .build()
+            .toHTTPRequest();
+    // Several providers read the id only from this form. At the token endpoint, Okta refuses an id
+    // beside the header.
+    Map<String, List<String>> form =
+        new LinkedHashMap<>(URLUtils.parseParameters(request.getBody()));
+    form.put("client_id", List.of(device.id()));
+    request.setBody(URLUtils.serializeParameters(form));
+    HTTPResponse answer = send(request);
     requireSuccess(answer);
     try {
       DeviceAuthorizationSuccessResponse begun = DeviceAuthorizationSuccessResponse.parse(answer);
@@ -144,14 +185,16 @@ final class Provider {
       return begun;
     } catch (ParseException | IllegalArgumentException e) {
       throw SignInProblems.ofProvider(
-          "the provider's answer doesn't follow the device flow (RFC 8628); use the dashboard");
+          "the provider's answer doesn't follow the device flow (RFC 8628); use 'sandrift login --browser'");
     }
   }
 
   Poll poll(Ticket ticket) {
+    JWKSet keys = keys();
     HTTPResponse answer =
         send(
-            tokenRequest(new DeviceCodeGrant(new DeviceCode(ticket.deviceCode())))
+            tokenRequest(
+                    client.ofDevice(), new DeviceCodeGrant(new DeviceCode(ticket.deviceCode())))
                 .customParameter("code_verifier", ticket.verifier())
                 .build()
                 .toHTTPRequest());
@@ -160,28 +203,61 @@ final class Provider {
       return new Poll(null, error.equals("slow_down"));
     }
     requireSuccess(answer, ticket.deviceCode(), ticket.verifier());
-    return new Poll(IdTokenCheck.validate(idToken(answer), client, keys(), null), false);
+    return new Poll(grant(answer, client.ofDevice(), keys, null), false);
   }
 
-  private TokenRequest.Builder tokenRequest(AuthorizationGrant grant) {
+  /**
+   * Adds the claims of the UserInfo endpoint (OpenID Connect Core 5.3). If the provider withholds
+   * them, the ID token alone counts.
+   */
+  Person withUserInfo(Grant grant) {
+    Person person = grant.person();
+    URI endpoint = metadata.getUserInfoEndpointURI();
+    if (endpoint == null || !Addresses.isSafe(endpoint, URI.create(client.issuer()))) {
+      return person.withoutUserInfo("the provider has no UserInfo endpoint with TLS");
+    }
+    HTTPRequest request = new HTTPRequest(HTTPRequest.Method.GET, endpoint);
+    request.setAuthorization(grant.access().toAuthorizationHeader());
+    HTTPResponse answer = send(request);
+    if (answer.getStatusCode() != HTTPResponse.SC_OK) {
+      return person.withoutUserInfo("the UserInfo endpoint answers HTTP " + answer.getStatusCode());
+    }
+    Map<String, Object> claims;
+    try {
+      claims = answer.getBodyAsJSONObject();
+    } catch (ParseException e) {
+      return person.withoutUserInfo(
+          "the UserInfo endpoint's answer isn't plain JSON, as when it is signed");
+    }
+    if (!person.subject().equals(claims.get("sub"))) {
+      throw SignInProblems.refused(
+          "the provider's UserInfo is about another subject than its ID token");
+    }
+    return person.with(claims);
+  }
+
+  private TokenRequest.Builder tokenRequest(SsoSettings.Client sender, AuthorizationGrant grant) {
     URI endpoint = safe("token endpoint", metadata.getTokenEndpointURI());
-    return authentication()
+    return authentication(sender)
         .map(secret -> new TokenRequest.Builder(endpoint, secret, grant))
-        .orElseGet(() -> new TokenRequest.Builder(endpoint, new ClientID(client.id()), grant));
+        .orElseGet(() -> new TokenRequest.Builder(endpoint, new ClientID(sender.id()), grant));
   }
 
   /** The parser's message isn't shown, since it may quote a token. */
-  private static JWT idToken(HTTPResponse answer) {
+  private static Grant grant(
+      HTTPResponse answer, SsoSettings.Client audience, JWKSet keys, @Nullable Nonce nonce) {
+    OIDCTokens tokens;
     try {
-      JWT token = OIDCTokenResponse.parse(answer).getOIDCTokens().getIDToken();
-      if (token != null) {
-        return token;
-      }
+      tokens = OIDCTokenResponse.parse(answer).getOIDCTokens();
     } catch (ParseException | IllegalArgumentException e) {
-      // Reported below.
+      tokens = null;
     }
-    throw SignInProblems.ofProvider(
-        "the provider's answer has no readable ID token; allow the scope 'openid' for the client");
+    if (tokens == null || tokens.getIDToken() == null) {
+      throw SignInProblems.ofProvider(
+          "the provider's answer has no readable ID token; allow the scope 'openid' for the client");
+    }
+    return new Grant(
+        IdTokenCheck.validate(tokens.getIDToken(), audience, keys, nonce), tokens.getAccessToken());
   }
 
   private JWKSet keys() {
@@ -205,23 +281,25 @@ final class Provider {
   }
 
   /** Empty for a public client. */
-  private Optional<ClientAuthentication> authentication() {
+  private Optional<ClientAuthentication> authentication(SsoSettings.Client sender) {
     List<ClientAuthenticationMethod> methods = metadata.getTokenEndpointAuthMethods();
     boolean takesBasic =
-        methods == null || methods.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC);
-    ClientID id = new ClientID(client.id());
-    return secret()
+        sender.secretMethod() == null
+            ? methods == null || methods.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC)
+            : sender.secretMethod() == SsoSettings.SecretMethod.BASIC;
+    ClientID id = new ClientID(sender.id());
+    return secret(sender)
         .map(Secret::new)
         .map(
             secret ->
                 takesBasic ? new ClientSecretBasic(id, secret) : new ClientSecretPost(id, secret));
   }
 
-  private Optional<String> secret() {
+  private Optional<String> secret(SsoSettings.Client sender) {
     try {
-      return client.sealedSecret().isEmpty()
+      return sender.sealedSecret().isEmpty()
           ? Optional.empty()
-          : Optional.of(cipher.open(client.sealedSecret(), SsoSettings.Client.SECRET_PURPOSE));
+          : Optional.of(cipher.open(sender.sealedSecret(), SsoSettings.Client.SECRET_PURPOSE));
     } catch (GeneralSecurityException e) {
       throw SignInProblems.ofProvider(
           "the stored client secret can't be decrypted; give it again with 'sandrift sso set --client-secret-file FILE'");
@@ -236,23 +314,35 @@ final class Provider {
       return;
     }
     ErrorObject error = ErrorObject.parse(answer);
-    if (error.getCode() == null || answer.getStatusCode() >= 500) {
+    if (error.getCode() == null) {
       throw SignInProblems.ofProvider(
           "the identity provider has answered HTTP %d; see its log"
               .formatted(answer.getStatusCode()));
     }
-    String said =
-        error.getCode() + (error.getDescription() == null ? "" : ": " + error.getDescription());
-    for (String secret : Stream.concat(secret().stream(), Stream.of(sent)).toList()) {
-      said = said.replace(secret, "(hidden)");
+    if (error.getCode().equals("temporarily_unavailable")) {
+      throw SignInProblems.unavailable(
+          "the identity provider is unavailable (%s)".formatted(quoted(error, sent)));
     }
     throw SignInProblems.refused(
         "the identity provider has refused the sign-in (%s); %s"
             .formatted(
-                Words.shortened(said, 300),
-                error.getCode().endsWith("_client")
-                    ? "an admin checks the client's id, secret and allowed flows there"
+                quoted(error, sent),
+                isOfClient(error)
+                    ? "an admin checks the client's id, secret and allowed flows there; the device flow may need a public client (--device-client-id)"
                     : "begin it again"));
+  }
+
+  private static boolean isOfClient(ErrorObject error) {
+    return String.valueOf(error.getCode()).endsWith("_client");
+  }
+
+  private String quoted(ErrorObject error, String... sent) {
+    String said =
+        error.getCode() + (error.getDescription() == null ? "" : ": " + error.getDescription());
+    for (String secret : Stream.concat(secret(client).stream(), Stream.of(sent)).toList()) {
+      said = said.replace(secret, "(hidden)");
+    }
+    return Words.shortened(said, 300);
   }
 
   private String get(URI url) {

@@ -22,6 +22,9 @@ import java.time.Duration;
  */
 final class ProviderHttp {
   static final int MAX_ANSWER_BYTES = 1 << 20;
+  static final int MAX_ATTEMPTS = 3;
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration MAX_REPEAT_TIME = Duration.ofSeconds(2);
 
   private final Duration timeout;
   private final HttpSenders senders;
@@ -32,20 +35,57 @@ final class ProviderHttp {
   }
 
   /**
+   * Repeats a request that has failed at once, as one does while a proxy changes to another server.
+   *
    * @param authority certificates in PEM; empty for those that Java trusts
-   * @throws Problem 502 if there is no complete answer
+   * @throws Problem 502 if there is no complete answer, or it says that the provider is unavailable
    */
   HTTPResponse send(HTTPRequest request, String authority) {
+    long deadline = System.nanoTime() + MAX_REPEAT_TIME.toNanos();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return sendOnce(request, authority);
+      } catch (Problem problem) {
+        if (!SignInProblems.isUnavailable(problem)
+            || attempt == MAX_ATTEMPTS
+            || System.nanoTime() - deadline > 0) {
+          throw problem;
+        }
+      }
+      try {
+        Thread.sleep(PAUSE.toMillis() * attempt);
+      } catch (InterruptedException e) {
+        throw stopping();
+      }
+    }
+  }
+
+  /** As {@link #send}, without repeats. */
+  HTTPResponse sendOnce(HTTPRequest request, String authority) {
+    HttpAnswer answer;
     try {
       HttpSender http = senders.trusting(authority);
-      return converted(
-          http.send(converted(request, http), MAX_ANSWER_BYTES, timeout).requireComplete());
+      answer = http.send(converted(request, http), MAX_ANSWER_BYTES, timeout);
     } catch (IOException | IllegalArgumentException e) {
       throw failure(request.getURI(), e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new Problem(503, "this server is stopping; repeat the request at another");
+      throw stopping();
     }
+    String provider = "the identity provider at " + request.getURI();
+    if (answer.status() >= 500 || answer.status() == 429) {
+      throw SignInProblems.unavailable(
+          "%s answers HTTP %d; see its log".formatted(provider, answer.status()));
+    }
+    if (answer.isCut()) {
+      throw SignInProblems.ofProvider(
+          provider + " gives an answer that is too long; check the address");
+    }
+    return converted(answer);
+  }
+
+  private static Problem stopping() {
+    Thread.currentThread().interrupt();
+    return new Problem(503, "this server is stopping; repeat the request at another");
   }
 
   private static HttpRequest.Builder converted(HTTPRequest request, HttpSender http) {
@@ -81,14 +121,13 @@ final class ProviderHttp {
       } else if (cause instanceof UnknownHostException) {
         reason = "has an unknown host; check the name, and DNS";
       } else if (cause instanceof CertificateException) {
-        reason =
-            "has a certificate that isn't trusted (%s); use the name that is in it, and give its authority with --ca-file"
-                .formatted(cause.getMessage());
-        break;
+        return SignInProblems.ofProvider(
+            "the identity provider at %s has a certificate that isn't trusted (%s); use the name that is in it, and give its authority with --ca-file"
+                .formatted(url, cause.getMessage()));
       } else if (cause.getMessage() != null) {
         reason = "can't be reached (" + cause.getMessage() + "); check it, and the address";
       }
     }
-    return SignInProblems.ofProvider("the identity provider at " + url + " " + reason);
+    return SignInProblems.unavailable("the identity provider at " + url + " " + reason);
   }
 }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /**
  * The rules that give people their roles. Does no I/O.
  *
- * @param claim the claim of the ID token that lists a person's groups
+ * @param claim the claim that lists a person's groups
  */
 record RoleMapping(String claim, List<Rule> rules) {
 
@@ -28,6 +28,12 @@ record RoleMapping(String claim, List<Rule> rules) {
                     ? rule.value().equals(person.verifiedEmail())
                     : person.values(claim).orElse(List.of()).contains(rule.value()))
         .toList();
+  }
+
+  /** Whether a rule needs a claim that the person doesn't have. */
+  boolean lacksClaimOf(Person person) {
+    return rules.stream()
+        .anyMatch(rule -> rule.isEmail() ? person.lacksEmail() : person.values(claim).isEmpty());
   }
 
   /** The highest role that this mapping gives to somebody who has matched those rules. */
@@ -49,13 +55,22 @@ record RoleMapping(String claim, List<Rule> rules) {
       seen.add(describeClaim(person));
     }
     if (rules.stream().anyMatch(Rule::isEmail)) {
-      seen.add(
-          person.verifiedEmail().isEmpty()
-              ? "the ID token has no verified e-mail address"
-              : "the verified e-mail address is " + person.verifiedEmail());
+      seen.add(describeEmail(person));
+    }
+    if (!person.userInfoFailure().isEmpty()) {
+      seen.add(person.userInfoFailure());
     }
     return "%s has no role here: %s; an admin compares that with 'sandrift sso show'"
         .formatted(person.name(), String.join(", and ", seen));
+  }
+
+  private static String describeEmail(Person person) {
+    if (person.isPrivateGoogleAccount()) {
+      return "the address of a private Google account counts only if it is at Gmail";
+    }
+    return person.verifiedEmail().isEmpty()
+        ? "the provider gives no verified e-mail address"
+        : "the verified e-mail address is " + person.verifiedEmail();
   }
 
   private String describeClaim(Person person) {
@@ -68,7 +83,7 @@ record RoleMapping(String claim, List<Rule> rules) {
       return "the provider has left out the claim '%s' because it is too long (use the claim 'roles' instead)"
           .formatted(claim);
     }
-    return "the ID token has no claim '%s', only %s"
+    return "the provider gives no claim '%s', only %s"
         .formatted(claim, Words.shortened(new TreeSet<>(person.claims().keySet()).toString(), 300));
   }
 }

@@ -5,6 +5,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.sso.RoleMapping.Rule;
 import io.sandrift.server.admin.sso.SsoSettings.Client;
+import io.sandrift.server.admin.sso.SsoSettings.SecretMethod;
 import io.sandrift.server.iscsi.access.SecretCipher;
 import io.sandrift.volume.api.sso.SsoRequest;
 import io.sandrift.volume.files.CertificateAuthorities;
@@ -12,6 +13,7 @@ import io.sandrift.volume.text.ControlCharacters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +49,11 @@ record SettingsRequest(SsoRequest body, SecretCipher cipher, List<String> ownAdd
   private SsoSettings defaults() {
     return new SsoSettings(
         "",
-        new Client("", "", "", ""),
+        new Client("", "", "", "", null, null),
         new RoleMapping("groups", List.of()),
         List.of(),
         ownAddresses,
-        true,
+        false,
         DEFAULT_LIFETIME.toSeconds());
   }
 
@@ -84,10 +86,30 @@ record SettingsRequest(SsoRequest body, SecretCipher cipher, List<String> ownAdd
       String secret = body.clientSecret();
       sealed = secret.isEmpty() ? "" : cipher.seal(secret, Client.SECRET_PURPOSE);
     }
-    String authority =
-        body.authority().orElse(issuer.equals(before.issuer()) ? before.authority() : "");
+    Client kept = issuer.equals(before.issuer()) ? before : defaults().client();
+    String authority = body.authority().orElse(kept.authority());
     CertificateAuthorities.context(authority);
-    return new Client(issuer, id, sealed, authority);
+
+    String deviceId = body.deviceClientId().orElse(Objects.toString(kept.deviceId(), ""));
+    return new Client(
+        issuer,
+        id,
+        sealed,
+        authority,
+        deviceId.isEmpty() ? null : plain("client id of the device flow", deviceId),
+        body.secretMethod().isPresent() ? method(body.secretMethod().get()) : kept.secretMethod());
+  }
+
+  private static @Nullable SecretMethod method(String name) {
+    return switch (name) {
+      case "auto" -> null;
+      case "basic" -> SecretMethod.BASIC;
+      case "post" -> SecretMethod.POST;
+      default ->
+          throw new IllegalArgumentException(
+              "the secret method '%s' is none of auto, basic and post"
+                  .formatted(Exchange.shortened(name)));
+    };
   }
 
   private static boolean isSameClient(Client client, String issuer, String id) {

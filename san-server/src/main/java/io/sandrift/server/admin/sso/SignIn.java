@@ -28,6 +28,7 @@ record SignIn(
     Instant expires) {
 
   enum Flow {
+    /** The authorization code flow, of the dashboard or of a command. */
     BROWSER,
     DEVICE
   }
@@ -39,6 +40,11 @@ record SignIn(
 
   String id() {
     return idOf(tokenHash);
+  }
+
+  SignIn withMatched(List<RoleMapping.Rule> rules) {
+    return new SignIn(
+        tokenHash, generation, issuer, subject, name, role, rules, flow, from, created, expires);
   }
 
   SignInView view() {

@@ -12,6 +12,7 @@ import io.sandrift.server.iscsi.access.SecretCipher;
 import io.sandrift.volume.api.sso.BrowserLoginView;
 import io.sandrift.volume.api.sso.DeviceLoginView;
 import io.sandrift.volume.api.sso.LoginResultView;
+import io.sandrift.volume.api.sso.LoopbackRedirect;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,9 +22,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The two ways to sign in: the authorization code flow for a browser, and the device flow (RFC
- * 8628) for a command. Each begins with a {@link Ticket}, and ends with a token. Methods wait for
- * the provider, and throw a {@link Problem} to refuse. Safe for all threads.
+ * The two ways to sign in: the authorization code flow, which returns to the dashboard or to a
+ * command, and the device flow (RFC 8628). Each begins with a {@link Ticket}, and ends with a
+ * token. Methods wait for the provider, and throw a {@link Problem} to refuse. Safe for all
+ * threads.
  */
 final class SignInFlows {
   static final Duration TICKET_LIFETIME = Duration.ofMinutes(10);
@@ -35,6 +37,7 @@ final class SignInFlows {
   private final Function<SsoSettings, Provider> providers;
   private final SecretCipher cipher;
   private final InstantSource clock;
+  private final UnfinishedGrants unfinished;
 
   SignInFlows(
       SsoTables tables,
@@ -45,19 +48,15 @@ final class SignInFlows {
     this.providers = providers;
     this.cipher = cipher;
     this.clock = clock;
+    this.unfinished = new UnfinishedGrants(clock);
   }
 
   /**
-   * @param address the dashboard's address in the browser
+   * @param address the dashboard's address in the browser, or a command's on loopback
    */
   BrowserLoginView beginInBrowser(String address) {
     SsoSettings settings = settings(Flow.BROWSER);
-    String redirect = Problem.checked(422, () -> Addresses.redirect(address));
-    if (!settings.redirects().contains(redirect)) {
-      throw SignInProblems.refused(
-          "%s isn't among the redirect addresses; open the dashboard at one that 'sandrift sso show' lists, or have an admin add this one"
-              .formatted(redirect));
-    }
+    String redirect = LoopbackRedirect.matches(address) ? address : dashboard(address, settings);
     Ticket ticket =
         new Ticket(
             settings.generation(),
@@ -72,6 +71,16 @@ final class SignInFlows {
         ticket.seal(cipher, Flow.BROWSER));
   }
 
+  private static String dashboard(String address, SsoSettings settings) {
+    String redirect = Problem.checked(422, () -> Addresses.redirect(address));
+    if (!settings.redirects().contains(redirect)) {
+      throw SignInProblems.refused(
+          "%s isn't among the redirect addresses; open the dashboard at one that 'sandrift sso show' lists, or have an admin add this one"
+              .formatted(redirect));
+    }
+    return redirect;
+  }
+
   LoginResultView finishInBrowser(String sealed, String state, String code, String from) {
     SsoSettings settings = settings(Flow.BROWSER);
     Ticket ticket = open(sealed, Flow.BROWSER, settings);
@@ -82,8 +91,9 @@ final class SignInFlows {
     if (code.isBlank()) {
       throw new Problem(422, "field 'code' is empty");
     }
-    Person person = providers.apply(settings).redeem(ticket, code);
-    return admit(person, settings, ticket, Flow.BROWSER, from);
+    Provider provider = providers.apply(settings);
+    Provider.Grant grant = unfinished.take(ticket).orElseGet(() -> provider.redeem(ticket, code));
+    return admit(person(provider, grant, settings, ticket), settings, ticket, Flow.BROWSER, from);
   }
 
   DeviceLoginView beginOnDevice() {
@@ -111,10 +121,40 @@ final class SignInFlows {
   LoginResultView pollOnDevice(String sealed, String from) {
     SsoSettings settings = settings(Flow.DEVICE);
     Ticket ticket = open(sealed, Flow.DEVICE, settings);
-    Provider.Poll poll = providers.apply(settings).poll(ticket);
-    return poll.person() == null
+    Provider provider = providers.apply(settings);
+    Provider.Poll poll =
+        unfinished
+            .take(ticket)
+            .map(kept -> new Provider.Poll(kept, false))
+            .orElseGet(() -> provider.poll(ticket));
+    return poll.grant() == null
         ? new LoginResultView(null, null, poll.slowDown())
-        : admit(poll.person(), settings, ticket, Flow.DEVICE, from);
+        : admit(
+            person(provider, poll.grant(), settings, ticket), settings, ticket, Flow.DEVICE, from);
+  }
+
+  /**
+   * Asks UserInfo only for what the ID token lacks. While that endpoint is unavailable, a missing
+   * claim is no answer, so it neither refuses the person nor ends their other sign-ins.
+   */
+  private Person person(
+      Provider provider, Provider.Grant grant, SsoSettings settings, Ticket ticket) {
+    boolean decidesRole = settings.mapping().lacksClaimOf(grant.person());
+    if (!decidesRole && !grant.person().lacksName()) {
+      return grant.person();
+    }
+    try {
+      return provider.withUserInfo(grant);
+    } catch (Problem problem) {
+      if (!SignInProblems.isUnavailable(problem)) {
+        throw problem;
+      }
+      if (!decidesRole) {
+        return grant.person();
+      }
+      unfinished.keep(ticket, grant);
+      throw problem;
+    }
   }
 
   private SsoSettings settings(Flow flow) {
@@ -131,7 +171,7 @@ final class SignInFlows {
       throw new Problem(
           409,
           "sso-off",
-          "signing in on the command line is switched off; use the dashboard, or a token");
+          "the device flow is switched off; 'sandrift login' of release 0.9 or later needs none, or an admin runs 'sandrift sso set --device-flow on'");
     }
     return settings;
   }
@@ -156,7 +196,7 @@ final class SignInFlows {
     RoleMapping mapping = settings.mapping();
     List<RoleMapping.Rule> matched = mapping.matching(person);
     Optional<Role> granted = mapping.roleOf(matched);
-    tables.endAbove(person.subject(), granted.orElse(Role.ANYONE));
+    tables.reassess(person.subject(), granted.orElse(Role.ANYONE), matched);
     Role role = granted.orElseThrow(() -> SignInProblems.refused(mapping.refusalOf(person)));
     if (!tables.use(ticket.nonce(), ticket.expires().plus(NONCE_MARGIN))) {
       throw SignInProblems.refused("this sign-in's nonce has been used already; begin it again");

@@ -66,9 +66,44 @@ final class SsoResource implements AdminResource {
     if (before.isEmpty() || !isSameProvider(before.get().client(), wanted.client())) {
       sso.provider(wanted).check();
     }
+    if (!body.force().orElse(false)) {
+      requireClientAccepted(before, wanted);
+      requireCallerStays(exchange, wanted);
+    }
     Optional<SsoSettings> after = Optional.of(tables.change(request::applyTo));
     exchange.changed(audited(before), audited(after));
     exchange.answer(view(after));
+  }
+
+  private void requireClientAccepted(Optional<SsoSettings> before, SsoSettings wanted) {
+    if (before.isPresent() && before.get().client().equals(wanted.client())) {
+      return;
+    }
+    Optional<String> refusal;
+    try {
+      refusal = sso.provider(wanted).refusalOfClient();
+    } catch (Problem unanswered) {
+      // A leaked secret must be replaceable while the provider is down.
+      return;
+    }
+    if (refusal.isPresent()) {
+      throw SignInProblems.lockOut(
+          "nobody could sign in, because the provider refuses the client %s %s (%s); check --client-id, --client-secret-file and --secret-method"
+              .formatted(
+                  wanted.client().id(),
+                  wanted.client().sealedSecret().isEmpty()
+                      ? "without a secret"
+                      : "with this secret",
+                  refusal.get()));
+    }
+  }
+
+  /** A person who has no other token couldn't undo a mistake. */
+  private void requireCallerStays(Exchange exchange, SsoSettings wanted) {
+    if (tables.signInOf(exchange.token()).filter(own -> !wanted.allows(own)).isPresent()) {
+      throw SignInProblems.lockOut(
+          "these settings end your own sign-in, and if they admit no admin, only an admin's token or root on a server can correct them");
+    }
   }
 
   private static boolean isSameProvider(SsoSettings.Client one, SsoSettings.Client other) {

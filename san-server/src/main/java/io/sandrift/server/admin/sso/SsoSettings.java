@@ -2,6 +2,8 @@ package io.sandrift.server.admin.sso;
 
 import io.sandrift.volume.api.sso.SsoView;
 import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's settings for single sign-on, as they are stored.
@@ -25,9 +27,28 @@ record SsoSettings(
    *
    * @param sealedSecret empty for a public client
    * @param authority certificates in PEM; empty for those that Java trusts
+   * @param deviceId a public client for the device flow; null if that uses this client
+   * @param secretMethod null if the provider's description decides
    */
-  record Client(String issuer, String id, String sealedSecret, String authority) {
+  record Client(
+      String issuer,
+      String id,
+      String sealedSecret,
+      String authority,
+      @Nullable String deviceId,
+      @Nullable SecretMethod secretMethod) {
     static final String SECRET_PURPOSE = "the client secret of single sign-on";
+
+    /** The client that uses the device flow. */
+    Client ofDevice() {
+      return deviceId == null ? this : new Client(issuer, deviceId, "", authority, null, null);
+    }
+  }
+
+  /** Where a request has the client's secret: in the header, or in the form (RFC 6749, 2.3.1). */
+  enum SecretMethod {
+    BASIC,
+    POST
   }
 
   /** Whether these settings would still admit a sign-in with its role. */
@@ -55,6 +76,10 @@ record SsoSettings(
         scopes,
         redirects,
         deviceFlow,
-        lifetimeSeconds);
+        lifetimeSeconds,
+        client.deviceId(),
+        client.secretMethod() == null
+            ? null
+            : client.secretMethod().name().toLowerCase(Locale.ROOT));
   }
 }

@@ -162,11 +162,20 @@ final class SsoTables implements SignInTokens, AutoCloseable {
     signIns.put(signIn.id(), signIn);
   }
 
-  /** Ends a person's sign-ins that may do more than this role. */
-  void endAbove(String subject, Role role) {
-    valid().stream()
-        .filter(each -> each.subject().equals(subject) && !role.covers(each.role()))
-        .forEach(each -> end(each.id()));
+  /**
+   * Applies the provider's latest answer to a person's sign-ins. Those that may do more than this
+   * role end. The others no longer count as members of the groups that the person has left.
+   */
+  void reassess(String subject, Role role, List<RoleMapping.Rule> matched) {
+    for (SignIn each : valid()) {
+      if (each.subject().equals(subject)
+          && !(role.covers(each.role()) && each.matched().equals(matched))) {
+        signIns.update(
+            each.id(),
+            stored ->
+                stored.filter(old -> role.covers(old.role())).map(old -> old.withMatched(matched)));
+      }
+    }
   }
 
   /** Returns the sign-in that was ended; empty if there is none. */

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /**
  * A filter for searching the audit log. An empty string matches everything.
  *
+ * @param user a name, or the subject of a person who has used single sign-on
  * @param action a part of the action, in upper or lower case
  * @param since inclusive
  * @param until exclusive
@@ -78,7 +79,9 @@ public record AuditQuery(
 
   boolean matches(JsonNode entry) {
     return kinds.contains(AuditKind.of(entry))
-        && (user.isEmpty() || entry.path("user").asText().equals(user))
+        && (user.isEmpty()
+            || entry.path("user").asText().equals(user)
+            || entry.path("subject").asText().equals(user))
         && lowerCase(entry.path("action").asText()).contains(lowerCase(action))
         && covers(AuditJson.at(entry))
         && (volume.isEmpty() || namesVolume(AuditJson.completed(entry)));
@@ -86,7 +89,11 @@ public record AuditQuery(
 
   /** Rules out most lines without parsing them. */
   boolean mayMatch(String line) {
-    return line.contains(volume) && line.contains(user);
+    return line.contains(volume) && (line.contains(user) || mayBeEscaped(user));
+  }
+
+  private static boolean mayBeEscaped(String text) {
+    return text.chars().anyMatch(each -> each > '~' || each == '"' || each == '\\');
   }
 
   private boolean covers(Instant at) {

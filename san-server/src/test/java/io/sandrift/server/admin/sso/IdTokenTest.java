@@ -110,7 +110,7 @@ class IdTokenTest extends SsoFixture {
   void anAlgorithmWithASharedSecretIsRefusedEvenIfItsKeyIsKnown() throws Exception {
     JWT token = SignedJWT.parse(signWithSharedKey(provider.claimsFor(Map.of())));
     SsoSettings.Client client =
-        new SsoSettings.Client(provider.issuer(), MockProvider.CLIENT, "", "");
+        new SsoSettings.Client(provider.issuer(), MockProvider.CLIENT, "", "", null, null);
 
     assertThatThrownBy(() -> IdTokenCheck.validate(token, client, new JWKSet(SHARED_KEY), null))
         .hasMessageContaining("Another algorithm expected");

@@ -35,12 +35,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +65,42 @@ final class MockProvider implements AutoCloseable {
   volatile Consumer<JWTClaimsSet.Builder> claims = any -> {};
   volatile Function<JWTClaimsSet, String> signer = set -> sign(set, key);
   volatile boolean acceptsCodeTwice;
-  volatile boolean isPublicClient;
+
+  /** A request to the token endpoint or the device endpoint. */
+  record ClientRequest(
+      boolean beginsDeviceFlow, @Nullable String header, Map<String, String> form) {
+    boolean isOfDevice() {
+      return beginsDeviceFlow || form.containsKey("device_code");
+    }
+
+    boolean hasSecretInHeader() {
+      return ("Basic "
+              + Base64.getEncoder().encodeToString((CLIENT + ":" + SECRET).getBytes(UTF_8)))
+          .equals(header);
+    }
+
+    boolean hasSecretInForm() {
+      return header == null
+          && CLIENT.equals(form.get("client_id"))
+          && SECRET.equals(form.get("client_secret"));
+    }
+
+    boolean isOfPublicClient(String id) {
+      return header == null
+          && id.equals(form.get("client_id"))
+          && !form.containsKey("client_secret");
+    }
+  }
+
+  volatile Predicate<ClientRequest> acceptsClient = ClientRequest::hasSecretInHeader;
+
+  /** The claims that only the UserInfo endpoint gives. */
+  volatile Set<String> onlyInUserInfo = Set.of();
+
+  /** How many further requests to a path are answered with {@link #failure}. */
+  final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
+  volatile int failure = 503;
 
   /** The answer to a device code; empty for a token. */
   volatile String deviceError = "";
@@ -73,6 +110,7 @@ final class MockProvider implements AutoCloseable {
 
   private final HttpServer server;
   private final String issuer;
+  private final Map<String, String> userInfos = new ConcurrentHashMap<>();
   private final Map<String, Map<String, String>> grants = new ConcurrentHashMap<>();
 
   MockProvider(@Nullable SSLContext tls) throws IOException {
@@ -90,6 +128,7 @@ final class MockProvider implements AutoCloseable {
     route("/keys", exchange -> answer(exchange, 200, keys()));
     route("/device", this::beginDevice);
     route("/token", this::token);
+    route("/userinfo", this::userInfo);
     server.start();
   }
 
@@ -143,7 +182,9 @@ final class MockProvider implements AutoCloseable {
         exchange -> {
           gate.join();
           String body = answers.get(path);
-          if (body == null) {
+          if (failures.merge(path, -1, Integer::sum) >= 0) {
+            answer(exchange, failure, "");
+          } else if (body == null) {
             handler.handle(exchange);
           } else {
             answer(exchange, 200, body);
@@ -165,6 +206,7 @@ final class MockProvider implements AutoCloseable {
             .put("authorization_endpoint", issuer + "/auth")
             .put("token_endpoint", issuer + "/token")
             .put("device_authorization_endpoint", issuer + "/device")
+            .put("userinfo_endpoint", issuer + "/userinfo")
             .put("jwks_uri", issuer + "/keys");
     all.putArray("subject_types_supported").add("public");
     all.setAll(description);
@@ -172,8 +214,13 @@ final class MockProvider implements AutoCloseable {
   }
 
   private void beginDevice(HttpExchange exchange) throws IOException {
+    Map<String, String> form = form(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+    if (!isClient(exchange, form)) {
+      refuse(exchange, 401, "invalid_client", "wrong secret");
+      return;
+    }
     String code = "code-" + UUID.randomUUID();
-    grants.put(code, form(new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+    grants.put(code, form);
     answer(
         exchange,
         200,
@@ -195,25 +242,32 @@ final class MockProvider implements AutoCloseable {
       if (!acceptsCodeTwice) {
         grants.remove(code);
       }
+      JWTClaimsSet all = claimsFor(grant);
+      userInfos.put("Bearer for-" + code, all.toString());
+      JWTClaimsSet.Builder idToken = new JWTClaimsSet.Builder(all);
+      onlyInUserInfo.forEach(claim -> idToken.claim(claim, null));
       ObjectNode tokens =
           Json.MAPPER
               .createObjectNode()
               .put("token_type", "Bearer")
-              .put("access_token", "unused")
-              .put("id_token", signer.apply(claimsFor(grant)));
+              .put("access_token", "for-" + code)
+              .put("id_token", signer.apply(idToken.build()));
       answer(exchange, 200, tokens.removeNulls().toString());
     }
   }
 
   private boolean isClient(HttpExchange exchange, Map<String, String> form) {
-    String header = exchange.getRequestHeaders().getFirst("Authorization");
-    if (isPublicClient) {
-      return header == null && CLIENT.equals(form.get("client_id"));
-    }
-    return description.has("token_endpoint_auth_methods_supported")
-        ? SECRET.equals(form.get("client_secret"))
-        : ("Basic " + Base64.getEncoder().encodeToString((CLIENT + ":" + SECRET).getBytes(UTF_8)))
-            .equals(header);
+    return acceptsClient.test(
+        new ClientRequest(
+            exchange.getRequestURI().getPath().endsWith("/device"),
+            exchange.getRequestHeaders().getFirst("Authorization"),
+            form));
+  }
+
+  private void userInfo(HttpExchange exchange) throws IOException {
+    String found =
+        userInfos.get(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+    answer(exchange, found == null ? 401 : 200, found == null ? "" : found);
   }
 
   private static boolean fits(Map<String, String> grant, Map<String, String> form) {
@@ -228,7 +282,7 @@ final class MockProvider implements AutoCloseable {
     JWTClaimsSet.Builder ann =
         new JWTClaimsSet.Builder()
             .issuer(issuer)
-            .audience(CLIENT)
+            .audience(grant.getOrDefault("client_id", CLIENT))
             .subject("ann-1")
             .issueTime(inSeconds(0))
             .expirationTime(inSeconds(300))

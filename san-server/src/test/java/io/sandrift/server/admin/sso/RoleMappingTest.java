@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The roles and names that people get from their claims. */
 class RoleMappingTest {
@@ -83,6 +86,58 @@ class RoleMappingTest {
   void aNameHasNoMarkupAndNoLineBreak() {
     assertThat(person(Map.of("preferred_username", "<b>a</b>\r\nroot")).name())
         .isEqualTo("sso:_b_a__b___root");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"иван", "José", "山田", "अनिल"})
+  void aNameKeepsItsLetters(String name) {
+    assertThat(person(Map.of("preferred_username", name)).name()).isEqualTo("sso:" + name);
+  }
+
+  @Test
+  void aNameIsNotCutWithinALetter() {
+    String letter = Character.toString(0x20bb7);
+
+    assertThat(person(Map.of("preferred_username", letter.repeat(70))).name())
+        .isEqualTo("sso:" + letter.repeat(59));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kim@example.com, '', false",
+    "kim@example.com, example.com, true",
+    "kim@gmail.com, '', true",
+    "kim@gmail.com.example.com, '', false"
+  })
+  void googleConfirmsOnlyTheAddressesThatItHosts(String email, String domain, boolean counts) {
+    Person person =
+        person(
+            Map.of(
+                "iss",
+                "https://accounts.google.com",
+                "email",
+                email,
+                "email_verified",
+                true,
+                "hd",
+                domain));
+
+    assertThat(person.verifiedEmail()).isEqualTo(counts ? email : "");
+  }
+
+  @Test
+  void userInfoDoesNotVerifyTheIdTokensAddress() {
+    Person person =
+        person(Map.of("email", "kim@example.com"))
+            .with(Map.of("email", "eve@example.com", "email_verified", true));
+
+    assertThat(person.verifiedEmail()).isEqualTo("eve@example.com");
+  }
+
+  @Test
+  void userInfoReplacesNoClaimOfTheIdToken() {
+    assertThat(MAPPING.matching(person(Map.of("groups", List.of())).with(Map.of("groups", "ops"))))
+        .isEmpty();
   }
 
   @Test

@@ -122,6 +122,23 @@ class SignInEndTest extends SsoFixture {
   }
 
   @Test
+  void anEarlierSignInNoLongerCountsForAGroupThatThePersonHasLeft() {
+    server
+        .set(
+            json(
+                "{'roles': [{'role': 'admin', 'group': 'staff'}, {'role': 'admin', 'group': 'storage-admins'}]}"))
+        .succeeded();
+    String earlier = server.token();
+    provider.claims = claims -> claims.claim("groups", List.of("staff"));
+    server.token();
+    server.whoami(earlier).succeeded();
+
+    server.set(server.settings()).succeeded();
+
+    assertEnded(earlier);
+  }
+
+  @Test
   void aRuleThatReturnsRevivesNoSignIn() {
     String token = server.token();
 
@@ -132,7 +149,7 @@ class SignInEndTest extends SsoFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"{'claim': 'roles'}", "{'clientId': 'other'}"})
+  @ValueSource(strings = {"{'claim': 'roles'}", "{'clientId': 'other', 'force': true}"})
   void anotherClaimOrClientEndsAllSignIns(String change) {
     String token = server.token();
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a sign-in, and what they refuse. */
 @Tag("long")
@@ -54,7 +55,7 @@ class SignInFlowsTest extends SsoFixture {
 
   @Test
   void aPublicClientSendsNoSecret() {
-    provider.isPublicClient = true;
+    provider.acceptsClient = request -> request.isOfPublicClient(MockProvider.CLIENT);
     server.set(json("{'clientSecret': ''}")).succeeded();
 
     server.signIn(Flow.BROWSER).succeeded();
@@ -66,23 +67,34 @@ class SignInFlowsTest extends SsoFixture {
         .description
         .putArray("token_endpoint_auth_methods_supported")
         .add("client_secret_post");
+    provider.acceptsClient = MockProvider.ClientRequest::hasSecretInForm;
 
     server.signIn(Flow.BROWSER).succeeded();
   }
 
   @Test
   void aWrongSecretIsNamed() {
-    server.set(json("{'clientSecret': 'wrong'}")).succeeded();
+    server.set(json("{'clientSecret': 'wrong', 'force': true}")).succeeded();
 
     server.signIn(Flow.BROWSER).assertRefused(403, "invalid_client", "id, secret");
   }
 
   @Test
-  void theCodeReturnsInTheFragmentIfTheProviderCanDoThat() {
-    assertThat(server.begin(SsoServer.DASHBOARD).text("url")).doesNotContain("response_mode");
-    provider.description.putArray("response_modes_supported").add("query").add("fragment");
+  void aCommandSignsInAtAnyPortOfLoopback() {
+    server.finish(server.approved("http://localhost:50123/login")).succeeded();
+  }
 
-    assertThat(server.begin(SsoServer.DASHBOARD).text("url")).contains("response_mode=fragment");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http://localhost.example.com:8479/login",
+        "http://localhost:8479@example.com/login",
+        "http://example.com:8479/login",
+        "http://localhost:8479/login?to=x",
+        "http://localhost:8479/other"
+      })
+  void anAddressThatOnlyResemblesACommandsIsRefused(String redirect) {
+    assertThat(server.begin(redirect).status()).isEqualTo(422);
   }
 
   @Test
@@ -288,6 +300,34 @@ class SignInFlowsTest extends SsoFixture {
             "sign-in by mallory-1",
             "POST /v1/users by ann-1",
             "DELETE /v1/users/{user} by mallory-1");
+  }
+
+  @Test
+  void theAuditLogFindsARenamedPersonByTheirSubject() {
+    server.token();
+    provider.claims = claims -> claims.claim("email", "ann.new@example.com");
+    server.token();
+    provider.claims = claims -> claims.subject("ann-12");
+    server.token();
+
+    assertThat(server.auditedOf("ann-1"))
+        .extracting(entry -> entry.path("user").asText())
+        .containsExactlyInAnyOrder("sso:ann@example.com", "sso:ann.new@example.com");
+  }
+
+  @Test
+  void theAuditLogFindsANameAndASubjectThatJsonEscapes() {
+    provider.claims =
+        claims ->
+            claims
+                .subject("IT\\ann")
+                .claim("email", null)
+                .claim("preferred_username", "\ud842\udfb7\u7530");
+    server.token();
+
+    assertThat(server.auditedOf("sso:\ud842\udfb7\u7530"))
+        .hasSize(1)
+        .isEqualTo(server.auditedOf("IT\\ann"));
   }
 
   @Test

@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +112,8 @@ final class SsoServer implements AutoCloseable {
     return json("{'roles': [{'role': 'viewer', 'group': 'staff'}, {'role': 'admin', 'group': 'storage-admins'}]}")
         .put("issuer", provider.issuer())
         .put("clientId", MockProvider.CLIENT)
-        .put("clientSecret", MockProvider.SECRET);
+        .put("clientSecret", MockProvider.SECRET)
+        .put("deviceFlow", true);
   }
 
   /** Parses JSON that is written with single quotes. */
@@ -129,7 +131,11 @@ final class SsoServer implements AutoCloseable {
 
   /** The request with which a tab finishes, once the person has signed in at the provider. */
   ObjectNode approved() {
-    Reply begun = begin(DASHBOARD).succeeded();
+    return approved(DASHBOARD);
+  }
+
+  ObjectNode approved(String redirect) {
+    Reply begun = begin(redirect).succeeded();
     String url = begun.text("url");
     return json("{}")
         .put("ticket", begun.text("ticket"))
@@ -195,6 +201,11 @@ final class SsoServer implements AutoCloseable {
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofString(body.toString()));
     return (token.isEmpty() ? request : request.header("Authorization", "Bearer " + token)).build();
+  }
+
+  List<JsonNode> auditedOf(String user) {
+    return audit.newest(
+        new AuditQuery(Set.of(AuditKind.CHANGE), user, "", "", Instant.EPOCH, Instant.MAX, 1000));
   }
 
   List<JsonNode> audited(AuditKind... kinds) {

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.sso.SignIn.Flow;
 import io.sandrift.server.monitoring.alert.Finding;
 import java.math.BigInteger;
@@ -60,10 +62,85 @@ class SsoSettingsTest extends SsoFixture {
         "{'lifetimeSeconds': 604801} | 1 minute to 7 days",
         "{'redirects': ['http://127.0.0.1/x']} | has a path",
         "{'scopes': ['a b']} | no blank",
+        "{'secretMethod': 'jwt'} | none of auto, basic and post",
         "{'authority': 'text'} | certificates in PEM"
       })
   void aWrongValueIsNamed(String change, String words) {
     server.set(json(change)).assertRefused(422, words);
+  }
+
+  @Test
+  void theDeviceFlowIsOffAtFirst() {
+    server.send(ROOT, "DELETE", "/v1/sso", null).succeeded();
+    server.set(server.settings().without("deviceFlow")).succeeded();
+
+    assertThat(server.get("", "/v1/login/flows").json())
+        .isEqualTo(json("{'browser': true, 'device': false, 'loopback': true}"));
+  }
+
+  @Test
+  void theSettingsOfRelease08KeepTheirDeviceFlow() throws Exception {
+    String path = ZnodeTree.SSO.path() + "/settings";
+    ObjectNode stored = Json.read(zookeeper.getData().forPath(path), ObjectNode.class);
+    stored
+        .put("lifetimeSeconds", 600)
+        .withObject("client")
+        .retain("issuer", "id", "sealedSecret", "authority");
+    zookeeper.setData().forPath(path, Json.bytes(stored));
+    soon(() -> server.get(ROOT, "/v1/sso").json().at("/settings/lifetimeSeconds").asInt() == 600);
+
+    server.set(json("{'scopes': ['groups']}")).succeeded();
+
+    server.signIn(Flow.DEVICE).succeeded();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'roles': [{'role': 'viewer', 'group': 'staff'}]}",
+        "{'claim': 'gruops'}",
+        "{'deviceFlow': false}"
+      })
+  void aChangeThatEndsTheCallersSignInMustBeForced(String change) {
+    String own = server.signIn(Flow.DEVICE).text("token");
+
+    server.send(own, "PUT", "/v1/sso", json(change)).assertRefused(409, "your own sign-in");
+    server.whoami(own).succeeded();
+
+    server.send(own, "PUT", "/v1/sso", json(change).put("force", true)).succeeded();
+    assertThat(server.whoami(own).status()).isEqualTo(401);
+  }
+
+  @Test
+  void aPersonMayChangeTheRolesOfOthers() {
+    server
+        .send(
+            server.token(),
+            "PUT",
+            "/v1/sso",
+            json("{'roles': [{'role': 'admin', 'group': 'storage-admins'}]}"))
+        .succeeded();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'clientSecret': 'wrong'}",
+        "{'clientSecret': ''}",
+        "{'clientId': 'other'}",
+        "{'secretMethod': 'post'}"
+      })
+  void aClientThatTheProviderRefusesIsNotStored(String change) {
+    server.set(json(change)).assertRefused(409, "nobody could sign in", "invalid_client");
+
+    server.signIn(Flow.BROWSER).succeeded();
+  }
+
+  @Test
+  void theSecretCanBeReplacedWhileTheProviderIsDown() {
+    provider.close();
+
+    server.set(json("{'clientSecret': 'new'}")).succeeded();
   }
 
   @Test
@@ -85,7 +162,8 @@ class SsoSettingsTest extends SsoFixture {
   void anotherIssuerGetsNeitherTheSecretNorTheSignIns() throws Exception {
     String token = server.token();
     try (MockProvider other = new MockProvider(null)) {
-      JsonNode changed = server.set(json("{}").put("issuer", other.issuer())).succeeded().json();
+      JsonNode changed =
+          server.set(json("{'force': true}").put("issuer", other.issuer())).succeeded().json();
 
       assertThat(changed.at("/settings/confidential").asBoolean(true)).isFalse();
       assertThat(server.whoami(token).status()).isEqualTo(401);

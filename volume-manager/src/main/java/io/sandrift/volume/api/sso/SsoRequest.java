@@ -13,12 +13,17 @@ import org.jspecify.annotations.Nullable;
  * @param issuer needs TLS, except on loopback
  * @param clientSecret empty for none; a new issuer or client id needs it again
  * @param authority certificates in PEM; empty for the system's
- * @param claim the ID token's claim that lists the groups
+ * @param claim the claim that lists the groups, in the ID token or else at the UserInfo endpoint
  * @param roles the highest role that matches wins
  * @param scopes requested besides openid, profile and email
  * @param redirects the dashboard's addresses
- * @param deviceFlow whether commands may sign in
+ * @param deviceFlow whether commands sign in with a code instead of a loopback redirect
  * @param lifetimeSeconds how long a new sign-in lasts
+ * @param deviceClientId a public client for the device flow; empty to use the other client
+ * @param secretMethod how the secret is sent: in the header (basic), in the form (post), or as the
+ *     provider's description suggests (auto)
+ * @param force also make a change that ends the caller's sign-in, or whose client the provider
+ *     refuses
  */
 public record SsoRequest(
     Optional<String> issuer,
@@ -30,7 +35,10 @@ public record SsoRequest(
     @Nullable List<String> scopes,
     @Nullable List<String> redirects,
     Optional<Boolean> deviceFlow,
-    Optional<Long> lifetimeSeconds)
+    Optional<Long> lifetimeSeconds,
+    Optional<String> deviceClientId,
+    @Schema(values = {"auto", "basic", "post"}) Optional<String> secretMethod,
+    Optional<Boolean> force)
     implements ApiRequest {
 
   public static final int MAX_RULES = 100;
@@ -54,6 +62,24 @@ public record SsoRequest(
       Optional<String> group,
       Optional<String> email)
       implements ApiRequest {}
+
+  /** The same request, once the user has confirmed it. */
+  public SsoRequest forced() {
+    return new SsoRequest(
+        issuer,
+        clientId,
+        clientSecret,
+        authority,
+        claim,
+        roles,
+        scopes,
+        redirects,
+        deviceFlow,
+        lifetimeSeconds,
+        deviceClientId,
+        secretMethod,
+        Optional.of(true));
+  }
 
   /** Hides its secrets. */
   @Override

@@ -17,12 +17,14 @@ public record SsoView(boolean enabled, @Nullable Settings settings, @Nullable Ch
    * The settings, without the client secret.
    *
    * @param confidential whether the client has a secret
-   * @param claim the ID token's claim that lists the groups
+   * @param claim the claim that lists the groups, in the ID token or else at the UserInfo endpoint
    * @param roles the highest role that matches wins
    * @param scopes those that are requested besides {@code openid profile email}
    * @param redirects the dashboard's addresses, to which the provider may send a browser
-   * @param deviceFlow whether commands may sign in
+   * @param deviceFlow whether commands sign in with a code instead of a loopback redirect
    * @param lifetimeSeconds how long a new sign-in lasts
+   * @param deviceClientId the public client for the device flow, if that has its own
+   * @param secretMethod how the secret is sent; absent if the provider's description decides
    */
   public record Settings(
       String issuer,
@@ -34,7 +36,9 @@ public record SsoView(boolean enabled, @Nullable Settings settings, @Nullable Ch
       List<String> scopes,
       List<String> redirects,
       boolean deviceFlow,
-      long lifetimeSeconds) {}
+      long lifetimeSeconds,
+      @Nullable String deviceClientId,
+      @Schema(values = {"basic", "post"}) @Nullable String secretMethod) {}
 
   /**
    * Gives a role to a value of the claim, or else to a verified e-mail address.

@@ -48,7 +48,7 @@ public final class AuditCommand implements Runnable {
       names = "--user",
       paramLabel = "NAME",
       defaultValue = "",
-      description = "Only what this user did.")
+      description = "Only what this user did; for single sign-on, also a subject.")
   private String user = "";
 
   @Option(

@@ -1,10 +1,9 @@
 package io.sandrift.volume.cli.sso;
 
 import io.sandrift.volume.api.AnswerJson;
-import io.sandrift.volume.api.ApiRequest;
-import io.sandrift.volume.api.sso.DeviceLoginView;
-import io.sandrift.volume.api.sso.DeviceTokenRequest;
+import io.sandrift.volume.api.sso.LoginFlowsView;
 import io.sandrift.volume.api.sso.LoginResultView;
+import io.sandrift.volume.api.sso.LoopbackRedirect;
 import io.sandrift.volume.api.sso.SignInView;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
@@ -15,35 +14,51 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.LoginFile;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.ControlCharacters;
-import java.time.Duration;
+import java.io.IOException;
+import java.net.URI;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
- * The command {@code sandrift login}. It uses the device flow (RFC 8628), so the browser may be on
- * another machine, as it is over SSH.
+ * The command {@code sandrift login}. It uses a browser and a loopback redirect, or the device flow
+ * at a cluster that has switched that on.
  */
 @Command(
     name = "login",
     description = {
       "Sign in with the company's account, and save the token for later commands to this cluster.",
-      "It shows a code, which you enter in a browser on any machine."
+      "It opens the provider's page in your browser (environment: BROWSER). If the cluster has the device flow on, it shows a code instead."
     },
     exitCodeList = "4:single sign-on is off, or the file holds another token",
     footer = "  sandrift login --admin https://192.0.2.100:8480 --admin-ca authority.pem")
 public final class LoginCommand implements Runnable {
-  private static final Duration SLOW_DOWN = Duration.ofSeconds(5);
+
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("EEE HH:mm", Locale.US);
+
+  @Option(names = "--browser", description = "Use the browser even if the device flow is on.")
+  private boolean prefersBrowser;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description =
+          "Wait for the browser at http://localhost:PORT/login, which the provider must allow (default: "
+              + LoopbackRedirect.DEFAULT_PORT
+              + ").")
+  private int port = LoopbackRedirect.DEFAULT_PORT;
 
   @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
+    if (port < 1 || port > 65535) {
+      throw shared.misuse("--port " + port + " isn't from 1 to 65535");
+    }
     AdminOption options = shared.options();
     if (options.wouldHideRootsToken()) {
       throw new CommandFailure(
@@ -53,10 +68,7 @@ public final class LoginCommand implements Runnable {
     AdminClient server = options.connectWithoutToken();
     LoginFile file = options.loginFile(server);
     file.prepare();
-    DeviceLoginView begun =
-        server.post("/v1/login/device", ApiRequest.empty(), DeviceLoginView.class).value();
-    shared.note("Open %s and enter %s.".formatted(begun.url(), begun.userCode()));
-    LoginResultView result = await(server, begun);
+    LoginResultView result = signIn(server);
     SignInView signIn = Objects.requireNonNull(result.signIn());
     save(file, server, Objects.requireNonNull(result.token()));
     if (shared.isTable()) {
@@ -71,6 +83,38 @@ public final class LoginCommand implements Runnable {
     }
     if (options.prefersTokenVariable()) {
       shared.note("Commands use SANDRIFT_TOKEN instead of this sign-in, until you unset it.");
+    }
+  }
+
+  private LoginResultView signIn(AdminClient server) {
+    LoginFlowsView flows = server.get("/v1/login/flows", LoginFlowsView.class).value();
+    if (flows.device() && !prefersBrowser) {
+      return new DeviceLogin(server, shared::note).signIn();
+    }
+    if (flows.browser() && !flows.loopback()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "the server at %s is of release 0.8, where a command can sign in only with the device flow; upgrade it, or use the dashboard"
+              .formatted(server));
+    }
+    return new BrowserLogin(server, port, this::open, shared::note).signIn();
+  }
+
+  /** Without a desktop, xdg-open would start a text browser that nobody sees. */
+  private void open(URI page) {
+    String program = Objects.toString(System.getenv("BROWSER"), "");
+    if (program.isEmpty()
+        && System.getenv("DISPLAY") == null
+        && System.getenv("WAYLAND_DISPLAY") == null) {
+      return;
+    }
+    try {
+      new ProcessBuilder(program.isEmpty() ? "xdg-open" : program, page.toASCIIString())
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .redirectError(ProcessBuilder.Redirect.DISCARD)
+          .start();
+    } catch (IOException e) {
+      shared.note("Open that address yourself: " + e.getMessage());
     }
   }
 
@@ -92,43 +136,6 @@ public final class LoginCommand implements Runnable {
       return Audience.ofCluster(server);
     } catch (CommandFailure e) {
       return Audience.of(server);
-    }
-  }
-
-  private static LoginResultView await(AdminClient server, DeviceLoginView begun) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(begun.expiresInSeconds());
-    Duration pause = Duration.ofSeconds(begun.intervalSeconds());
-    while (System.nanoTime() + pause.toNanos() - deadline < 0) {
-      sleep(pause);
-      LoginResultView result = poll(server, begun.ticket());
-      if (result.token() != null) {
-        return result;
-      }
-      pause = result.slowDown() ? pause.plus(SLOW_DOWN) : pause;
-    }
-    throw new CommandFailure(
-        ExitCode.DENIED, "the code wasn't confirmed in time; repeat 'sandrift login'");
-  }
-
-  private static LoginResultView poll(AdminClient server, String ticket) {
-    try {
-      return server
-          .post("/v1/login/device/token", new DeviceTokenRequest(ticket), LoginResultView.class)
-          .value();
-    } catch (CommandFailure e) {
-      if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 429) {
-        return new LoginResultView(null, null, true);
-      }
-      throw e;
-    }
-  }
-
-  private static void sleep(Duration time) {
-    try {
-      Thread.sleep(time.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailure(ExitCode.FAILURE, "the sign-in was interrupted", e);
     }
   }
 }

@@ -33,9 +33,7 @@ public final class SsoCommand {
         .row("Issuer", settings.issuer())
         .row("Provider", provider(sso.provider()))
         .row("Authority", settings.privateAuthority() ? "private" : "the system's")
-        .row(
-            "Client",
-            settings.clientId() + (settings.confidential() ? " (with a secret)" : " (public)"))
+        .row("Client", client(settings))
         .row("Scopes", ("openid profile email " + String.join(" ", settings.scopes())).strip())
         .row("Claim", settings.claim());
     for (SsoView.Rule rule : settings.roles()) {
@@ -44,9 +42,22 @@ public final class SsoCommand {
     }
     table
         .row("Sign-ins last", Words.rounded(Duration.ofSeconds(settings.lifetimeSeconds())))
-        .row("Command line", settings.deviceFlow() ? "on" : "off");
+        .row("Device flow", deviceFlow(settings));
     settings.redirects().forEach(address -> table.row("Redirect", address));
     return table.wrapLastColumn();
+  }
+
+  private static String client(SsoView.Settings settings) {
+    String method = settings.secretMethod() == null ? "" : ", method " + settings.secretMethod();
+    return settings.clientId()
+        + (settings.confidential() ? " (with a secret" + method + ")" : " (public)");
+  }
+
+  private static String deviceFlow(SsoView.Settings settings) {
+    return (settings.deviceFlow() ? "on (its codes can be phished)" : "off")
+        + (settings.deviceClientId() == null
+            ? ""
+            : ", with the public client " + settings.deviceClientId());
   }
 
   private static String provider(SsoView.@Nullable Check check) {

@@ -8,9 +8,9 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.text.ControlCharacters;
+import java.text.Normalizer;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "End one sign-in, or all of a person's, and list those.",
       "The person can sign in again, unless the provider or the roles prevent it."
     },
-    exitCodeList = "3:there is no such sign-in",
+    exitCodeList = {"3:there is no such sign-in", "4:several people have that name"},
     footer = {"  sandrift sso end ann@example.com", "  sandrift sso end 5f1c09a27be4d310"})
 final class SsoEndCommand implements Runnable {
 
@@ -37,18 +37,7 @@ final class SsoEndCommand implements Runnable {
   @Override
   public void run() {
     AdminClient server = shared.connect();
-    List<SignInView> all = SsoListCommand.fetch(server).value().signIns();
-    // A person may have had another name at an earlier sign-in.
-    Set<String> subjects =
-        all.stream().filter(this::namesPerson).map(SignInView::subject).collect(Collectors.toSet());
-    List<SignInView> chosen =
-        all.stream()
-            .filter(each -> each.id().equals(who) || subjects.contains(each.subject()))
-            .toList();
-    if (chosen.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND, "'" + who + "' has no sign-in; 'sandrift sso list' shows them");
-    }
+    List<SignInView> chosen = choose(SsoListCommand.fetch(server).value().signIns(), who);
     // The caller's own sign-in must work until the others have ended, so one request ends all.
     server.post(
         SsoCommand.SIGN_INS + "/end",
@@ -57,13 +46,38 @@ final class SsoEndCommand implements Runnable {
     shared.print(AnswerJson.write(ended), () -> SsoListCommand.table(ended));
     if (shared.isTable()) {
       shared.note(
-          "Ended. Tokens that this person has made still work; 'sandrift user list' shows them.");
+          ControlCharacters.escapeLine(
+              "Ended. Tokens that this person has made still work. Find them in 'sandrift user list -o wide', and other changes with 'sandrift audit --user SUBJECT'. The subject is "
+                  + chosen.get(0).subject()));
     }
   }
 
-  private boolean namesPerson(SignInView signIn) {
-    return signIn.subject().equals(who)
-        || signIn.name().equalsIgnoreCase(who)
-        || signIn.name().equalsIgnoreCase("sso:" + who);
+  /** An id or a subject comes before a name, since people can choose their names. */
+  static List<SignInView> choose(List<SignInView> all, String who) {
+    List<SignInView> exact =
+        all.stream().filter(each -> each.id().equals(who) || each.subject().equals(who)).toList();
+    if (!exact.isEmpty()) {
+      return exact;
+    }
+    String name =
+        Normalizer.normalize(who.startsWith("sso:") ? who : "sso:" + who, Normalizer.Form.NFC);
+    List<String> subjects =
+        all.stream()
+            .filter(each -> each.name().equalsIgnoreCase(name))
+            .map(SignInView::subject)
+            .distinct()
+            .toList();
+    if (subjects.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND, "'" + who + "' has no sign-in; 'sandrift sso list' shows them");
+    }
+    if (subjects.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "%d people are called %s, so nothing was ended; give one of their subjects: %s"
+              .formatted(subjects.size(), name, String.join(", ", subjects)));
+    }
+    // A person may have had another name at an earlier sign-in.
+    return all.stream().filter(each -> subjects.contains(each.subject())).toList();
   }
 }

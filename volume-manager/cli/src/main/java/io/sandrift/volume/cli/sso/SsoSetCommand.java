@@ -1,10 +1,13 @@
 package io.sandrift.volume.cli.sso;
 
+import io.sandrift.volume.api.sso.LoopbackRedirect;
 import io.sandrift.volume.api.sso.SsoRequest;
 import io.sandrift.volume.api.sso.SsoView;
+import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Answer;
 import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
@@ -24,12 +27,14 @@ import picocli.CommandLine.Option;
     name = "set",
     description = {
       "Switch single sign-on on, or change its settings.",
-      "Options that you leave out keep their values. Sign-ins that the new settings don't allow end at once."
+      "Options that you leave out keep their values. Sign-ins that the new settings don't allow end at once.",
+      "It asks first if your own sign-in would end, or if the provider refuses the client."
     },
+    exitCodeList = "4:the change could lock people out, and --yes is missing",
     footer = {
       "  sandrift sso set --issuer https://id.example.com/realms/it --client-id sandrift \\",
       "      --role admin=/storage-admins --role viewer=/staff",
-      "  sandrift sso set --device-flow off"
+      "  sandrift sso set --lifetime 4h"
     })
 final class SsoSetCommand implements Runnable {
 
@@ -55,6 +60,13 @@ final class SsoSetCommand implements Runnable {
   private boolean forgetsSecret;
 
   @Option(
+      names = "--secret-method",
+      paramLabel = "auto|basic|post",
+      description =
+          "Send the secret in the header (basic) or in the form (post). At first, the provider's description decides (auto).")
+  private @Nullable String secretMethod;
+
+  @Option(
       names = "--ca-file",
       paramLabel = "FILE",
       description =
@@ -78,7 +90,7 @@ final class SsoSetCommand implements Runnable {
   @Option(
       names = "--claim",
       paramLabel = "NAME",
-      description = "The ID token's claim that lists the groups (at first: groups).")
+      description = "The claim that lists the groups (at first: groups).")
   private @Nullable String claim;
 
   @Option(
@@ -98,8 +110,16 @@ final class SsoSetCommand implements Runnable {
   @Option(
       names = "--device-flow",
       paramLabel = "on|off",
-      description = "Whether 'sandrift login' works (at first: on). Its codes can be phished.")
+      description =
+          "Whether 'sandrift login' shows a code for a browser on any machine (at first: off). Such codes can be phished.")
   private @Nullable Switch deviceFlow;
+
+  @Option(
+      names = "--device-client-id",
+      paramLabel = "ID",
+      description =
+          "A public client for the device flow, which then sends no secret; '' undoes that.")
+  private @Nullable String deviceClientId;
 
   @Option(
       names = "--lifetime",
@@ -107,18 +127,35 @@ final class SsoSetCommand implements Runnable {
       description = "How long new sign-ins last, from 1m to 7d (at first: 8h).")
   private @Nullable String lifetime;
 
+  @Mixin private Consent.Always consent = new Consent.Always();
   @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
     SsoRequest body = body();
-    Answer<SsoView> answer = shared.connect().put(SsoCommand.SSO, body, SsoView.class);
+    Answer<SsoView> answer = set(shared.connect(), body);
     shared.print(answer, SsoCommand::table);
     SsoView.Settings settings = answer.value().settings();
     if (shared.isTable() && settings != null && (clientId != null || !redirects.isEmpty())) {
       shared.note(
           "Register these redirect addresses at the provider: "
-              + String.join(" ", settings.redirects()));
+              + String.join(" ", settings.redirects())
+              + " "
+              + LoopbackRedirect.at(LoopbackRedirect.DEFAULT_PORT));
+    }
+  }
+
+  private Answer<SsoView> set(AdminClient server, SsoRequest body) {
+    try {
+      return server.put(SsoCommand.SSO, body, SsoView.class);
+    } catch (CommandFailure e) {
+      if (!(e.getCause() instanceof AdminClient.Refused refused
+          && refused.type().equals("would-lock-out"))) {
+        throw e;
+      }
+      shared.note("Warning: " + e.getMessage() + ".");
+      consent.require(() -> "Change the settings anyway?", ExitCode.CONFLICT);
+      return server.put(SsoCommand.SSO, body.forced(), SsoView.class);
     }
   }
 
@@ -141,7 +178,10 @@ final class SsoSetCommand implements Runnable {
           scopes.isEmpty() ? null : scopes.stream().filter(scope -> !scope.isEmpty()).toList(),
           redirects.isEmpty() ? null : redirects,
           Optional.ofNullable(deviceFlow).map(Switch.on::equals),
-          Optional.ofNullable(lifetime).map(this::seconds));
+          Optional.ofNullable(lifetime).map(this::seconds),
+          Optional.ofNullable(deviceClientId),
+          Optional.ofNullable(secretMethod),
+          Optional.empty());
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }

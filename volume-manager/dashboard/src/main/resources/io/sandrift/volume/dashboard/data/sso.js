@@ -4,6 +4,8 @@ import { get, send, setToken } from "./api.js";
 import { redraw } from "./queries.js";
 
 const PENDING = "sandrift.sign-in";
+const OUTAGE_MILLIS = 60000;
+const REPEAT_MILLIS = 2000;
 
 const state = { isOffered: false, isBusy: false, refusal: "" };
 let hasAsked = false;
@@ -43,6 +45,7 @@ export const beginSignIn = () =>
 
 /** If the provider has just sent the browser back, exchanges its code for a token. */
 export async function finishSignIn() {
+  // A server of release 0.8 may have asked for the answer in the fragment.
   const answer = [location.hash, location.search]
     .map((part) => new URLSearchParams(part.startsWith("#/") ? "" : part.slice(1)))
     .find((fields) => fields.has("code") || fields.has("error"));
@@ -58,8 +61,28 @@ export async function finishSignIn() {
       throw new Error(`The identity provider has refused the sign-in (${reason}).`);
     }
     const proof = { ticket: pending.ticket, state: answer.get("state") ?? "", code: answer.get("code") };
-    setToken((await send("POST", "/v1/login/browser/token", proof)).token);
+    setToken(await redeem(proof));
   });
+}
+
+/**
+ * Continues through a short outage of the provider or of the server, since the code stays valid.
+ *
+ * @param {object} proof
+ * @returns {Promise<string>} the token
+ */
+async function redeem(proof) {
+  const deadline = Date.now() + OUTAGE_MILLIS;
+  for (;;) {
+    try {
+      return (await send("POST", "/v1/login/browser/token", proof)).token;
+    } catch (error) {
+      const { status, type } = /** @type {{ status: number, type?: string }} */ (error);
+      const mayPass = [0, 429, 503].includes(status) || type?.endsWith(":provider-unavailable");
+      if (!mayPass || Date.now() > deadline) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, REPEAT_MILLIS));
+  }
 }
 
 /**

@@ -17,7 +17,7 @@ const COLUMNS = [
   signInColumn("Name", ({ name }) => name, { kind: "name" }),
   signInColumn("Role", ({ role }) => badge(role, role === "admin" ? "info" : "")),
   signInColumn("Subject", ({ subject }) => subject, { kind: "wide" }),
-  signInColumn("Using", ({ flow }) => (flow === "device" ? "command line" : "dashboard"), { kind: "wide" }),
+  signInColumn("Using", ({ flow }) => (flow === "device" ? "device flow" : "browser"), { kind: "wide" }),
   signInColumn("From", ({ from }) => from, { kind: "wide" }),
   signInColumn("Expires", ({ expires }) => moment(expires), { kind: "wide" }),
   buttonColumn((/** @type {SignIn} */ signIn) => actionButton(endSignIn, signIn, "quiet")),
@@ -30,7 +30,7 @@ function signInsPanel() {
   const search = route().query.search?.toLowerCase() ?? "";
   /** @type {SignIn[] | undefined} */
   const all = read("/v1/sso/sign-ins?limit=5000")?.signIns;
-  const shown = all?.filter(({ name }) => name.toLowerCase().includes(search));
+  const shown = all?.filter(({ name, subject }) => `${name} ${subject}`.toLowerCase().includes(search));
   const none = empty(search ? "No sign-in matches." : "Nobody is signed in.");
   return panel("Sign-ins", null, table(COLUMNS, shown, { key: (/** @type {SignIn} */ { id }) => id, none }));
 }
@@ -56,7 +56,9 @@ export function ssoPanels() {
         Claim: settings.claim,
         Roles: settings.roles.map(ruleLine),
         "Sign-ins last": duration(settings.lifetimeSeconds),
-        "Command line": settings.deviceFlow ? "on" : "off",
+        "Device flow": settings.deviceFlow ? "on (its codes can be phished)" : "off",
+        ...(settings.deviceClientId && { "Client of the device flow": settings.deviceClientId }),
+        ...(settings.secretMethod && { "Secret method": settings.secretMethod }),
         "Redirect addresses": settings.redirects.map((/** @type {string} */ address) => box("", address)),
       }),
     ),
