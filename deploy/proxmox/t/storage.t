@@ -15,7 +15,7 @@ sub status_with (%changes) {
     return $plugin->status('san', { %$scfg, %changes });
 }
 
-for my $case ([11, 11], [15, 15], [16, 15]) {
+for my $case ([11, 11], [17, 17], [18, 17]) {
     local *PVE::Storage::APIVER = sub (@) { $case->[0] };
     is $plugin->api, $case->[1], "under API $case->[0], the plugin speaks $case->[1]";
 }

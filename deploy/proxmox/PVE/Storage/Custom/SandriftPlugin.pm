@@ -19,7 +19,7 @@ use PVE::Storage::Custom::Sandrift::Stream;
 
 use parent qw(PVE::Storage::Plugin);
 
-my $NEWEST_API = 15;
+my $NEWEST_API = 17;
 my $LIST_SECONDS = 10;
 my $TOKEN = 'sandrift-token';
 my $TOKEN_FILE = 'sandrift-token-file';

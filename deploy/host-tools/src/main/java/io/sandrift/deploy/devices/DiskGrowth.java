@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Extends a mounted file system, and the partition and LUKS mapping beneath it, to the end of their
@@ -24,6 +26,12 @@ public record DiskGrowth(DiskPrograms tools, BootFiles files) {
 
   /** An MBR can't describe more. */
   private static final long MBR_SECTORS = 1L << 32;
+
+  private static final int MBR_PRIMARY_PARTITIONS = 4;
+
+  /** Its number, start and size in the output of {@code sfdisk --dump}. */
+  private static final Pattern EXTENDED_PARTITION =
+      Pattern.compile("([1-4]) : start= *(\\d+), size= *(\\d+), type=(?:5|f|85)\\b");
 
   /** Makes Linux read the drive's size again. Virtio and NVMe report a new size by themselves. */
   public void rescan(DeviceStack stack) throws IOException {
@@ -69,23 +77,36 @@ public record DiskGrowth(DiskPrograms tools, BootFiles files) {
     }
     long sectorBytes = Long.parseLong(drive.attribute("queue/logical_block_size"));
     long bytes = partition.possibleBytes();
-    if (tools.run("sfdisk", "--dump", drive.device()).contains("label: dos")) {
-      long startBytes = Long.parseLong(partition.attribute("start")) * SYSFS_SECTOR_BYTES;
+    long startBytes = Long.parseLong(partition.attribute("start")) * SYSFS_SECTOR_BYTES;
+    String table = tools.run("sfdisk", "--dump", drive.device());
+    if (table.contains("label: dos")) {
       bytes = Math.min(bytes, MBR_SECTORS * sectorBytes - startBytes);
     }
     // The last MiB stays free for the backup of a GPT.
     bytes = (bytes / MIB - 1) * MIB;
     if (bytes > partition.sizeBytes()) {
       String number = partition.attribute("partition");
-      tools.run(
-          "sh",
-          "-c",
-          "echo \",$0\" | sfdisk --quiet --no-reread --no-tell-kernel -N \"$1\" \"$2\"",
-          Long.toString(bytes / sectorBytes),
-          number,
-          drive.device());
+      // A logical partition can't reach beyond the extended one that contains it.
+      Matcher extended = EXTENDED_PARTITION.matcher(table);
+      if (Integer.parseInt(number) > MBR_PRIMARY_PARTITIONS && extended.find()) {
+        long sectors = (startBytes + bytes) / sectorBytes - Long.parseLong(extended.group(2));
+        if (sectors > Long.parseLong(extended.group(3))) {
+          resize(drive, extended.group(1), sectors);
+        }
+      }
+      resize(drive, number, bytes / sectorBytes);
       tools.run("partx", "--update", "--nr", number, drive.device());
     }
+  }
+
+  private void resize(DeviceStack.Layer drive, String number, long sectors) throws IOException {
+    tools.run(
+        "sh",
+        "-c",
+        "echo \",$0\" | sfdisk --quiet --no-reread --no-tell-kernel -N \"$1\" \"$2\"",
+        Long.toString(sectors),
+        number,
+        drive.device());
   }
 
   /** LUKS2 keeps the volume key in the kernel's keyring, and so asks for the key again. */

@@ -107,15 +107,17 @@ class DevicesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"gpt, 1, false", "gpt, 2, true", "dos, 2, true"})
+  @CsvSource({"gpt, 1, false", "gpt, 2, true", "dos, 2, true", "dos, 5, true"})
   void onlyTheLastPartitionGrows(String table, int number, boolean grows) throws IOException {
     Program.FDISK.require();
     machine.run("truncate", "--size=700M", directory.resolve("image0").toString());
     machine.run("losetup", "--set-capacity", device);
-    Path script = Files.writeString(directory.resolve("table"), "label: " + table + "\n,320M\n,\n");
+    String second = number == 5 ? ",,E\n,\n" : ",\n";
+    Path script =
+        Files.writeString(directory.resolve("table"), "label: " + table + "\n,320M\n" + second);
     machine.run(
         "sh", "-c", "sfdisk --quiet --no-tell-kernel \"$0\" <\"$1\"", device, script.toString());
-    machine.run("partx", "--update", device);
+    machine.run("partx", "--add", device);
     Path mount = Files.createDirectory(directory.resolve("mine"));
     try {
       machine.run("mkfs.xfs", "-q", device + "p" + number);
