@@ -7,8 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
+import io.sandrift.load.Ports;
+import io.sandrift.load.Program;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.settings.SettingsReader;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The audit log is forwarded to a real rsyslog. */
+/** The audit log is forwarded to a real rsyslog, also behind HAProxy, and to syslog-ng. */
 @Tag("long")
 @Tag("security")
 @Timeout(600)
@@ -131,5 +135,111 @@ class AuditSyslogIT {
           .atMost(TIMEOUT)
           .until(() -> rsyslog.entries().stream().anyMatch(entry -> entry.has("test")));
     }
+  }
+
+  @Test
+  void anOutageBehindAProxyLosesNothing() throws Exception {
+    Program.HAPROXY.require();
+    int port = Ports.next();
+    try (Rsyslog rsyslog = new Rsyslog(directory.resolve("rsyslog"));
+        ReceiverProcess unused = startProxy(port, rsyslog.tcpPort);
+        RestartableNode node =
+            RestartableNode.startAlone(directory.resolve("one"), new SettingsReader())) {
+      node.run("notify add siem --syslog tcp://127.0.0.1:" + port);
+      node.eventually("audit status", "channel siem +ok");
+      rsyslog.stop();
+
+      node.run("audit copy off");
+
+      node.eventually("audit status", "channel siem +failing");
+      rsyslog.start();
+      node.eventually("audit status", "channel siem +ok +0 +0");
+      awaitAction(directory.resolve("rsyslog/audit.jsonl"), "PUT /v1/audit/copy", 1);
+    }
+  }
+
+  private ReceiverProcess startProxy(int port, int receiverPort) throws IOException {
+    Files.writeString(
+        directory.resolve("haproxy.cfg"),
+        """
+        listen logs
+          mode tcp
+          timeout connect 5s
+          timeout client 10s
+          timeout server 10s
+          bind 127.0.0.1:%d
+          server one 127.0.0.1:%d
+        """
+            .formatted(port, receiverPort));
+    return new ReceiverProcess(directory, "haproxy -db -f haproxy.cfg", port);
+  }
+
+  private static void awaitAction(Path file, String action, int count) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(ReceiverProcess.entriesIn(file))
+                    .filteredOn(entry -> entry.path("action").asText().equals(action))
+                    .hasSizeGreaterThanOrEqualTo(count));
+  }
+
+  @Test
+  void syslogNgGetsOneMessageForEachEntry() throws Exception {
+    int counted = Ports.next();
+    int lines = Ports.next();
+    int mistaken = Ports.next();
+    try (ReceiverProcess unused = startSyslogNg(counted, lines, mistaken);
+        RestartableNode node =
+            RestartableNode.startAlone(directory.resolve("one"), new SettingsReader())) {
+      node.run("audit copy off");
+      node.run("audit copy on");
+
+      node.run(
+          "notify add counted --syslog 127.0.0.1:%d --ca-file %s"
+              .formatted(counted, directory.resolve("cert.pem")));
+      node.run("notify add lines --format lines --syslog tcp://127.0.0.1:" + lines);
+      node.run("notify add mistaken --syslog tcp://127.0.0.1:" + mistaken);
+
+      for (String channel : List.of("counted", "lines", "mistaken")) {
+        node.eventually("audit status", "channel " + channel + " +ok +0 +0");
+      }
+      awaitAction(directory.resolve("counted"), "PUT /v1/audit/copy", 2);
+      awaitAction(directory.resolve("lines"), "PUT /v1/audit/copy", 2);
+      assertThat(Files.readAllLines(directory.resolve("mistaken")))
+          .as("the messages of a source that doesn't expect their lengths")
+          .hasSizeGreaterThanOrEqualTo(5)
+          .allSatisfy(message -> assertThat(message).containsOnlyOnce("\"sender\""));
+    }
+  }
+
+  private ReceiverProcess startSyslogNg(int counted, int lines, int mistaken) throws Exception {
+    Program.SYSLOG_NG.require();
+    ReceiverProcess.makeCertificate(directory);
+    String tls =
+        "transport(tls) tls(key-file('%1$s/key.pem') cert-file('%1$s/cert.pem') peer-verify(optional-untrusted))"
+            .formatted(directory);
+    Path libraries = Program.SYSLOG_NG.location().getParent().resolveSibling("lib/syslog-ng");
+    String path =
+        """
+        log {
+          source { %s(ip("127.0.0.1") port(%d) %s log-msg-size(131072)); };
+          destination { file("%s" template("$MESSAGE\\n")); };
+        };
+        """;
+    Files.writeString(
+        directory.resolve("syslog-ng.conf"),
+        "@version: 3.38\noptions { use-dns(no); dns-cache(no); };\n"
+            + path.formatted("syslog", counted, tls, directory.resolve("counted"))
+            + path.formatted("network", lines, "flags(syslog-protocol)", directory.resolve("lines"))
+            + path.formatted("network", mistaken, "", directory.resolve("mistaken")));
+    return new ReceiverProcess(
+        directory,
+        ("env LD_LIBRARY_PATH=%1$s syslog-ng --foreground --no-caps --module-path %1$s/3.38"
+                + " -f %2$s/syslog-ng.conf -R %2$s/state -p %2$s/pid -c %2$s/control")
+            .formatted(libraries, directory),
+        counted,
+        lines,
+        mistaken);
   }
 }

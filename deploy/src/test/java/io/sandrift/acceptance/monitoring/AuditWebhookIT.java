@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,6 +38,7 @@ class AuditWebhookIT {
   @TempDir Path directory;
   private final List<JsonNode> received = new CopyOnWriteArrayList<>();
   private volatile int status = 204;
+  private volatile String authorization;
   private HttpServer receiver;
   private String url;
 
@@ -47,6 +49,7 @@ class AuditWebhookIT {
         "/hidden-part",
         exchange -> {
           int answer = status;
+          authorization = exchange.getRequestHeaders().getFirst("Authorization");
           JsonNode body = Json.MAPPER.readTree(exchange.getRequestBody());
           if (answer == 204) {
             body.path("entries").forEach(received::add);
@@ -133,10 +136,15 @@ class AuditWebhookIT {
   }
 
   @Test
-  void theUrlAndTokensAppearNowhere() throws Exception {
+  void theUrlItsHeadersAndTokensAppearNowhere() throws Exception {
     try (RunningCluster cluster = RunningCluster.start(1, directory)) {
       status = 403;
-      cluster.sandrift("notify", "add", "siem", "--audit-webhook", url);
+      Path headers =
+          Files.writeString(
+              directory.resolve("headers"), "\uFEFFAuthorization: Key hidden-part\r\n");
+      Files.setPosixFilePermissions(headers, PosixFilePermissions.fromString("rw-------"));
+      cluster.sandrift(
+          "notify", "add", "siem", "--audit-webhook", url, "--header-file", headers.toString());
       String token =
           Json.MAPPER
               .readTree(cluster.sandrift("user", "create", "ann", "--role", "viewer", "-o", "json"))
@@ -158,6 +166,8 @@ class AuditWebhookIT {
       status = 204;
       awaitAction("POST /v1/users");
 
+      assertThat(authorization).isEqualTo("Key hidden-part");
+
       assertThat(shown + cluster.server(1).output() + received)
           .contains("doesn't reach 'siem'")
           .doesNotContain("hidden-part", token);
@@ -173,6 +183,10 @@ class AuditWebhookIT {
           .contains("--only-critical doesn't go");
       assertThat(node.run(2, "notify add a --syslog 127.0.0.1 --audit-webhook " + url))
           .contains("give one of");
+      assertThat(node.run(2, "notify add a --format otlp --syslog 127.0.0.1"))
+          .contains("none of json, lines");
+      assertThat(node.run(2, "notify add a --audit-webhook " + url + "/loki/api/v1/push"))
+          .contains("/otlp/v1/logs");
       assertThat(node.run(2, "audit copy yes")).contains("on or off");
       assertThat(node.run(2, "audit --since 1h copy on")).contains("all options after");
     }

@@ -1,38 +1,25 @@
 package io.sandrift.acceptance.monitoring;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.Ports;
 import io.sandrift.load.Program;
-import io.sandrift.server.monitoring.audit.AuditJson;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A real rsyslog on loopback, with its own configuration, and a certificate for 127.0.0.1. */
 final class Rsyslog implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
   final int tcpPort = Ports.next();
   final int tlsPort = Ports.next();
   private final Path directory;
-  private Process process;
+  private ReceiverProcess process;
 
   Rsyslog(Path directory) throws Exception {
     Program.RSYSLOG.require();
-    Program.OPENSSL.require();
+
     this.directory = Files.createDirectories(directory);
-    Process openssl =
-        launch(
-            "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=logs"
-                + " -addext subjectAltName=IP:127.0.0.1");
-    assertThat(openssl.waitFor()).isZero();
+    ReceiverProcess.makeCertificate(directory);
     Files.writeString(
         directory.resolve("rsyslog.conf"),
         """
@@ -57,45 +44,27 @@ final class Rsyslog implements AutoCloseable {
     start();
   }
 
-  private Process launch(String command) throws IOException {
-    return new ProcessBuilder(command.split(" "))
-        .directory(directory.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("output").toFile()))
-        .start();
-  }
-
   Path certificate() {
     return directory.resolve("cert.pem");
   }
 
   void start() throws IOException {
-    process = launch("rsyslogd -n -iNONE -f " + directory.resolve("rsyslog.conf"));
-    for (int port : List.of(tcpPort, tlsPort)) {
-      await()
-          .atMost(TIMEOUT)
-          .ignoreExceptions()
-          .failFast(
-              () ->
-                  assertThat(process.isAlive())
-                      .as(Files.readString(directory.resolve("output")))
-                      .isTrue())
-          .untilAsserted(() -> new Socket("127.0.0.1", port).close());
-    }
+    process =
+        new ReceiverProcess(
+            directory,
+            "rsyslogd -n -iNONE -f " + directory.resolve("rsyslog.conf"),
+            tcpPort,
+            tlsPort);
   }
 
   /** Stops it as its service would. */
   void stop() {
-    process.destroy();
-    process.onExit().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    process.close();
   }
 
   /** The entries that it has stored. */
   List<JsonNode> entries() throws IOException {
-    Path file = directory.resolve("audit.jsonl");
-    return Files.exists(file)
-        ? Files.readAllLines(file).stream().map(AuditJson::parse).toList()
-        : List.of();
+    return ReceiverProcess.entriesIn(directory.resolve("audit.jsonl"));
   }
 
   @Override

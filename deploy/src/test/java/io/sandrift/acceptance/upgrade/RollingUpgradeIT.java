@@ -13,6 +13,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,6 +95,27 @@ class RollingUpgradeIT {
           cluster.sandrift("audit");
         }
       }
+    }
+  }
+
+  @Test
+  void aNewFormatOfTheAuditLogWaitsForTheLastServer() throws Exception {
+    List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
+    try (RunningCluster cluster = RunningCluster.empty(directory)) {
+      Server newer = cluster.joinFrom(ClassArchive.options(), "server-1");
+      Server older = cluster.joinFrom(previous, "server-2");
+      String url = " --audit-webhook http://" + Ports.nextAddress() + "/v1/logs";
+      Sandrift.runHere(older.admin(), 0, "notify add old" + url);
+
+      assertThat(Sandrift.runHere(newer.admin(), 4, "notify add new" + url))
+          .contains("first upgrade server-2");
+
+      assertThat(older.terminate()).isZero();
+      older.restartFrom(ClassArchive.options());
+      Sandrift.runHere(older.admin(), 0, "notify add new" + url);
+      assertThat(Sandrift.runHere(older.admin(), 0, "notify list"))
+          .containsPattern("new +audit-webhook \\(otlp\\)")
+          .containsPattern("old +audit-webhook \\(json\\)");
     }
   }
 

@@ -590,7 +590,8 @@ final class AdminResources {
     return List.of(
         new AlertsResource(history.alerts()),
         new AuditStatusResource(auditStatus, reporting.audit().copySetting(), link),
-        new ChannelsResource(reporting.notifications(), auditStatus, link, storage.self(), clock),
+        new ChannelsResource(
+            reporting.notifications(), auditStatus, link, status::members, storage.self(), clock),
         new SilencesResource(reporting.notifications().tables(), link, clock),
         new ServerReportResource(reporting.report(), status::members, peerRequests),
         new SupportResource(reporting.report(), status::members, peerRequests, link, clock));

@@ -94,7 +94,8 @@ record NodeReporting(Notifications notifications, AuditForwarding audit, ServerR
                         Stream.of(new String(clusterSecret, StandardCharsets.UTF_8)),
                         targets.secrets().stream()),
                     notifications.tables().channels().stream()
-                        .flatMap(channel -> sender.secretOf(channel).stream()))
+                        .flatMap(channel -> sender.secretOf(channel).stream())
+                        .flatMap(String::lines))
                 .toList();
     return new NodeReporting(notifications, audit, report(settings, storage.self(), secrets));
   }

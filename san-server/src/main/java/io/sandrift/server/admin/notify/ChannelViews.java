@@ -66,7 +66,7 @@ final class ChannelViews {
         isHeartbeat ? channel.everySeconds() : null,
         isHeartbeat ? null : channel.label(),
         (isHeartbeat || kind.isForAudit()) ? null : channel.onlyCritical(),
-        kind == Channel.Kind.WEBHOOK ? NewChannel.word(channel.format()) : null,
+        kind.formats().size() > 1 ? NewChannel.word(channel.format()) : null,
         smtp == null ? null : smtp.host() + ":" + smtp.port(),
         smtp == null ? null : NewChannel.word(smtp.tls()),
         smtp == null ? null : smtp.from(),

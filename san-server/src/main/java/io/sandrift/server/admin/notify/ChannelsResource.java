@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.notify;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -22,6 +23,7 @@ import io.sandrift.volume.api.notify.ChannelView;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Serves {@code /v1/notifications/channels}: manages and tests the mail, webhook and heartbeat
@@ -34,6 +36,7 @@ public final class ChannelsResource implements AdminResource {
   private final Notifications notifications;
   private final AuditStatusQuery audit;
   private final ZooKeeperStatus zookeeper;
+  private final Supplier<List<Member>> members;
   private final ServerId self;
   private final InstantSource clock;
 
@@ -41,11 +44,13 @@ public final class ChannelsResource implements AdminResource {
       Notifications notifications,
       AuditStatusQuery audit,
       ZooKeeperStatus zookeeper,
+      Supplier<List<Member>> members,
       ServerId self,
       InstantSource clock) {
     this.notifications = notifications;
     this.audit = audit;
     this.zookeeper = zookeeper;
+    this.members = members;
     this.self = self;
     this.clock = clock;
   }
@@ -75,7 +80,8 @@ public final class ChannelsResource implements AdminResource {
   }
 
   private void add(Exchange exchange) {
-    Channel channel = NewChannel.read(exchange, notifications.sender(), clock.instant());
+    Channel channel =
+        NewChannel.read(exchange, notifications.sender(), members.get(), clock.instant());
     zookeeper.require();
     if (notifications.tables().channels().size() >= ChannelSender.MAX_CHANNELS) {
       throw new Problem(

@@ -1,13 +1,17 @@
 package io.sandrift.server.admin.notify;
 
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.transport.CollectorUrls;
 import io.sandrift.server.monitoring.notify.transport.Mail;
 import io.sandrift.server.monitoring.notify.transport.Syslog;
 import io.sandrift.server.monitoring.notify.transport.Webhook;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.api.notify.ChannelRequest;
 import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.Words;
@@ -17,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Checks the request that adds a notification channel, and makes the channel. The audit log
@@ -30,8 +35,8 @@ final class NewChannel {
               List.of("label", "onlyCritical", "smtp", "tls", "user", "password", "from", "to"),
           Channel.Kind.WEBHOOK, List.of("label", "onlyCritical", "secretUrl", "format"),
           Channel.Kind.HEARTBEAT, List.of("secretUrl", "everySeconds"),
-          Channel.Kind.SYSLOG, List.of("label", "address"),
-          Channel.Kind.AUDIT_WEBHOOK, List.of("label", "secretUrl"));
+          Channel.Kind.SYSLOG, List.of("label", "address", "format"),
+          Channel.Kind.AUDIT_WEBHOOK, List.of("label", "secretUrl", "format", "secretHeaders"));
   private static final long MIN_SECONDS = 10;
   private static final long MAX_SECONDS = Duration.ofDays(1).toSeconds();
   private static final int MAX_PASSWORD_CHARACTERS = 1000;
@@ -39,11 +44,12 @@ final class NewChannel {
   private NewChannel() {}
 
   /**
-   * @throws Problem 422 naming what is wrong
+   * @param members the running servers
+   * @throws Problem 422 naming what is wrong; 409 if one of the servers couldn't use the channel
    */
-  static Channel read(Exchange exchange, ChannelSender sender, Instant now) {
+  static Channel read(Exchange exchange, ChannelSender sender, List<Member> members, Instant now) {
     ChannelRequest body = exchange.body(ChannelRequest.class);
-    Channel.Kind kind = choice(body.kind(), "kind", Channel.Kind.class);
+    Channel.Kind kind = choice(body.kind(), "kind", List.of(Channel.Kind.values()));
     for (var field : body.json().properties()) {
       if (!COMMON.contains(field.getKey())
           && !OWN.getOrDefault(kind, List.of()).contains(field.getKey())) {
@@ -56,7 +62,23 @@ final class NewChannel {
                 + "'");
       }
     }
-    return Problem.checked(422, () -> channel(body, kind, sender, now));
+    Channel channel = Problem.checked(422, () -> channel(body, kind, sender, now));
+    if (kind.isForAudit()
+        && (channel.format() != Channel.Format.JSON || body.secretHeaders().isPresent())) {
+      requireUpgraded(members);
+    }
+    return channel;
+  }
+
+  /** A server of 0.8 would ignore the channel, and keep its entries until it is upgraded. */
+  private static void requireUpgraded(List<Member> members) {
+    List<ServerId> older = Feature.AUDIT_FORMATS.lackingAmong(members);
+    if (!older.isEmpty()) {
+      throw new Problem(
+          409,
+          "a server of 0.8 sends its audit log only as json, and without headers; first upgrade "
+              + Words.listed(older.stream().map(ServerId::value).toList()));
+    }
   }
 
   private static Channel channel(
@@ -70,7 +92,9 @@ final class NewChannel {
           case MAIL -> body.password().orElse("");
           case SYSLOG -> "";
           case WEBHOOK, HEARTBEAT, AUDIT_WEBHOOK ->
-              RequestBody.required(body.secretUrl().orElse(null), "secretUrl").strip();
+              Webhook.secret(
+                  RequestBody.required(body.secretUrl().orElse(null), "secretUrl"),
+                  body.secretHeaders().orElse(""));
         };
     return new Channel(
         name,
@@ -83,9 +107,7 @@ final class NewChannel {
         authority,
         body.label().orElse("Sandrift"),
         body.onlyCritical().orElse(false),
-        body.format() != null
-            ? choice(body.format(), "format", Channel.Format.class)
-            : defaultFormat(smtp == null ? secret : ""),
+        format(body, kind),
         kind == Channel.Kind.HEARTBEAT ? everySeconds(body) : 0,
         smtp);
   }
@@ -96,6 +118,24 @@ final class NewChannel {
       throw new IllegalArgumentException("tcp:// has no TLS, and so no authority; use tls://");
     }
     return receiver.destination();
+  }
+
+  private static Channel.Format format(ChannelRequest body, Channel.Kind kind) {
+    String url = body.secretUrl().orElse("").strip();
+    if (kind == Channel.Kind.AUDIT_WEBHOOK) {
+      Optional<String> objection = CollectorUrls.objection(url);
+      if (objection.isPresent()) {
+        throw new IllegalArgumentException(objection.get());
+      }
+    }
+    if (body.format() != null) {
+      return choice(body.format(), "format", kind.formats());
+    }
+    return switch (kind) {
+      case WEBHOOK -> defaultFormat(url);
+      case AUDIT_WEBHOOK -> CollectorUrls.defaultFormat(url);
+      case MAIL, HEARTBEAT, SYSLOG -> Channel.Format.JSON;
+    };
   }
 
   /** Slack's and Teams' URLs are known by their hosts. */
@@ -120,7 +160,7 @@ final class NewChannel {
     }
     return Mail.smtp(
         RequestBody.required(body.smtp().orElse(null), "smtp"),
-        body.tls() != null ? choice(body.tls(), "tls", Channel.Tls.class) : null,
+        body.tls() != null ? choice(body.tls(), "tls", List.of(Channel.Tls.values())) : null,
         user,
         RequestBody.required(body.from().orElse(null), "from"),
         body.to().orElse(List.of()));
@@ -135,8 +175,7 @@ final class NewChannel {
     return seconds;
   }
 
-  private static <E extends Enum<E>> E choice(String text, String field, Class<E> type) {
-    List<E> all = List.of(type.getEnumConstants());
+  private static <E extends Enum<E>> E choice(String text, String field, List<E> all) {
     return all.stream()
         .filter(each -> word(each).equalsIgnoreCase(text))
         .findAny()

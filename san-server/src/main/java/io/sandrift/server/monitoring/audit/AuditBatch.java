@@ -25,10 +25,23 @@ public record AuditBatch(
     return new AuditBatch(series, from, to, entries, waiting, isNearRotation, false);
   }
 
-  /** The number of entries between the position and this batch that the log no longer has. */
-  public long skipped() {
-    return entries.isEmpty()
-        ? 0
-        : Math.max(0, AuditJson.sequence(entries.get(0)) - from.sequence() - 1);
+  /**
+   * The number of entries that the log lacks between that number and this batch's end, because they
+   * were rotated away, damaged, or never written.
+   */
+  public long missingAfter(long sequence) {
+    long missing = 0;
+    long previous = sequence;
+    for (JsonNode entry : entries) {
+      missing += Math.max(0, AuditJson.sequence(entry) - previous - 1);
+      previous = AuditJson.sequence(entry);
+    }
+    return missing;
+  }
+
+  /** The position of a reader that begins with this batch, and misses nothing before it. */
+  public AuditPosition beginning() {
+    long first = entries.isEmpty() ? 0 : AuditJson.sequence(entries.get(0));
+    return new AuditPosition(AuditPosition.START.offset(), 0, Math.max(0, first - 1));
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.text.ControlCharacters;
+import io.sandrift.volume.text.Words;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -30,6 +31,9 @@ public final class AuditJson {
   private static final Pattern VOLUME_NAME = Pattern.compile("[a-z0-9.-]{1,63}");
   private static final List<String> VOLUME_FIELDS =
       List.of("volume", "volumes", "names", "as", "into");
+
+  private static final int SHORTENED_CHARACTERS = 200;
+  private static final int SHORTENED_VOLUMES = 5;
 
   private AuditJson() {}
 
@@ -102,6 +106,25 @@ public final class AuditJson {
           .forEach(change.putArray("volumes")::add);
     }
     return change;
+  }
+
+  /**
+   * A copy of about 2 KiB at most, for a receiver that can't take the whole entry. It still says
+   * who did what and when, and has the field {@code shortened}.
+   */
+  public static JsonNode shortened(JsonNode entry) {
+    ObjectNode copy = Json.MAPPER.createObjectNode();
+    for (var field : completed(entry).properties()) {
+      JsonNode value = field.getValue();
+      if (value.isTextual()) {
+        copy.put(field.getKey(), Words.shortened(value.asText(), SHORTENED_CHARACTERS));
+      } else if (value.isValueNode()) {
+        copy.set(field.getKey(), value);
+      } else if (field.getKey().equals("volumes")) {
+        value.valueStream().limit(SHORTENED_VOLUMES).forEach(copy.putArray("volumes")::add);
+      }
+    }
+    return copy.put("shortened", true);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.sandrift.server.monitoring.notify.transport.DeliveryException;
 import io.sandrift.volume.http.HttpSenders;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -102,34 +103,49 @@ public final class ChannelSender implements AutoCloseable {
     }
   }
 
+  /** Sends the entries of {@code notify test} to a channel of the audit log. */
+  public void forwardTest(Channel channel, Instant now) throws DeliveryException {
+    forward(channel, courier.testEntries(channel, now), List::of);
+  }
+
   /**
-   * Sends audit entries, and returns once the receiver has them. An HTTP request has no timeout
-   * while it is written, so a delivery that takes too long is abandoned. The channel's next ones
-   * then fail until it has ended, so that it blocks only one thread.
+   * Sends audit entries, and returns once the receiver has them. A delivery by HTTP that takes too
+   * long is abandoned. The channel's next ones then fail until it has ended, so that it blocks only
+   * one thread.
+   *
+   * @param later see {@link ChannelTransport#forward}; called on the caller's thread
    */
-  public void forward(Channel channel, List<JsonNode> entries) throws DeliveryException {
+  public void forward(Channel channel, List<JsonNode> entries, Supplier<List<JsonNode>> later)
+      throws DeliveryException {
     String secret = requireSecret(channel);
-    String timedOut = channel.destination() + " doesn't answer in time; check that service";
-    if (!forwarding.add(channel.id())) {
-      throw new DeliveryException(timedOut);
+    if (channel.kind() == Channel.Kind.SYSLOG) {
+      courier.forward(channel, entries, later, secret);
+      return;
     }
-    String error =
+    DeliveryException timedOut =
+        new DeliveryException(
+            channel.destination() + " doesn't answer in time; check that service");
+    if (!forwarding.add(channel.id())) {
+      throw timedOut;
+    }
+    Optional<DeliveryException> failure =
         threads
-            .submit(() -> forward(channel, entries, secret))
-            .completeOnTimeout(timedOut, deliveryTimeout.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(ChannelSender::unfinished)
+            .submit(() -> post(channel, entries, secret))
+            .completeOnTimeout(
+                Optional.of(timedOut), deliveryTimeout.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(cause -> Optional.of(new DeliveryException(unfinished(cause))))
             .join();
-    if (!error.isEmpty()) {
-      throw new DeliveryException(error);
+    if (failure.isPresent()) {
+      throw failure.get();
     }
   }
 
-  private String forward(Channel channel, List<JsonNode> entries, String secret) {
+  private Optional<DeliveryException> post(Channel channel, List<JsonNode> entries, String secret) {
     try {
-      courier.forward(channel, entries, secret);
-      return "";
+      courier.forward(channel, entries, List::of, secret);
+      return Optional.empty();
     } catch (DeliveryException e) {
-      return String.valueOf(e.getMessage());
+      return Optional.of(e);
     } finally {
       forwarding.remove(channel.id());
     }

@@ -26,9 +26,6 @@ public final class NotifyTables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NotifyTables.class);
   private static final int FORMAT = 1;
 
-  /** Only channels for the audit log have it, so that servers of 0.7 still read the others. */
-  private static final int AUDIT_CHANNEL_FORMAT = 2;
-
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
 
   /** ZooKeeper drops the connection of a client that writes 1 MB. */
@@ -45,16 +42,8 @@ public final class NotifyTables implements AutoCloseable {
    */
   NotifyTables(CuratorFramework zookeeper, InstantSource earliest) {
     this.earliest = earliest;
-    channels =
-        ZnodeTable.beneath(
-            zookeeper,
-            ZnodeTree.CHANNELS.path(),
-            new ZnodeTable.Format<>(
-                channel ->
-                    Json.stored(
-                        channel.kind().isForAudit() ? AUDIT_CHANNEL_FORMAT : FORMAT, channel),
-                znode -> Json.readStored(znode.getData(), AUDIT_CHANNEL_FORMAT, Channel.class),
-                CatalogException::ofTable));
+    // A channel's own field 'format' takes the place of the number.
+    channels = table(zookeeper, ZnodeTree.CHANNELS, Channel.class);
     silences = table(zookeeper, ZnodeTree.SILENCES, Silence.class);
     outboxes = table(zookeeper, ZnodeTree.OUTBOXES, Outbox.class);
   }

@@ -19,7 +19,10 @@ public enum Feature {
   UNVERIFIED_COPIES(11),
 
   /** A request that names a volume's replicas or min-in-sync is recorded as its owner's choice. */
-  REQUESTED_COPIES(11);
+  REQUESTED_COPIES(11),
+
+  /** A channel of the audit log may have a format other than json, and headers. */
+  AUDIT_FORMATS(11);
 
   private final int version;
 

@@ -82,15 +82,18 @@ class ChannelSenderTest {
 
   @Test
   void aBlockedDeliveryFailsAndHoldsOneThreadUntilTheReceiverIsRepaired() {
-    assertThatThrownBy(() -> sender.forward(channel, LONG))
+    assertThatThrownBy(() -> sender.forward(channel, LONG, List::of))
         .hasMessageContaining("doesn't answer in time");
     await().atMost(TIMEOUT).until(() -> requests.get() == 1);
 
-    assertThatThrownBy(() -> sender.forward(channel, SHORT))
+    assertThatThrownBy(() -> sender.forward(channel, SHORT, List::of))
         .hasMessageContaining("doesn't answer in time");
     assertThat(requests).hasValue(1);
 
     repaired.complete(true);
-    await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> sender.forward(channel, SHORT));
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .untilAsserted(() -> sender.forward(channel, SHORT, List::of));
   }
 }

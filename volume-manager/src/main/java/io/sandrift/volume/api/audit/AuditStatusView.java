@@ -28,7 +28,7 @@ public record AuditStatusView(
    *
    * @param name the channel, or the server that keeps the copy; empty if none can
    * @param waiting the entries that were not sent yet, as of the latest attempt
-   * @param lost the entries that were rotated away before a channel got them
+   * @param lost the entries that a channel will never get: rotated away, damaged, or refused by it
    * @param lastDelivered null if nothing was delivered yet
    * @param error why the latest attempt failed; null if it didn't
    */
@@ -41,7 +41,7 @@ public record AuditStatusView(
       @Nullable String error) {}
 
   public enum State {
-    /** The destination has confirmed all entries. */
+    /** The destination has confirmed all entries, except those counted as lost. */
     OK,
     /** Entries are on their way, or the first attempt has not ended. */
     SENDING,

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param label names the cluster in messages
  * @param onlyCritical leaves out warnings
  * @param secretUrl of a webhook, heartbeat or audit-webhook
- * @param format the body that a webhook expects; by default json, or what the URL's host suggests
+ * @param secretHeaders of an audit-webhook: lines of the form NAME: VALUE
+ * @param format json, or for a webhook slack, mattermost or teams; for syslog lines; for an
+ *     audit-webhook lines, otlp, splunk or elastic. By default json, or what the URL suggests
  * @param everySeconds a heartbeat's interval, 10 to 86400; by default 60
  * @param address of a syslog receiver: tls://HOST[:PORT] or tcp://HOST[:PORT]
  * @param smtp the mail server, HOST or HOST:PORT
@@ -30,7 +32,9 @@ public record ChannelRequest(
     Optional<String> label,
     Optional<Boolean> onlyCritical,
     Optional<String> secretUrl,
-    @Schema(values = {"json", "slack", "mattermost", "teams"}) @Nullable String format,
+    Optional<String> secretHeaders,
+    @Schema(values = {"json", "slack", "mattermost", "teams", "lines", "otlp", "splunk", "elastic"})
+        @Nullable String format,
     Optional<Long> everySeconds,
     Optional<String> address,
     Optional<String> smtp,

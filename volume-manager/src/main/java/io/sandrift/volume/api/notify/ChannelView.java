@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param everySeconds a heartbeat's interval, 10 to 86400; by default 60
  * @param label names the cluster in messages
  * @param onlyCritical of a channel for alerts
- * @param format the body that a webhook expects; by default json, or what the URL's host suggests
+ * @param format what a webhook or a receiver of the audit log expects
  * @param smtp the mail server, HOST or HOST:PORT
  * @param tls by default implicit at port 465, and otherwise starttls
  * @param from the mail's sender
@@ -28,7 +28,8 @@ public record ChannelView(
     @Nullable Long everySeconds,
     @Nullable String label,
     @Nullable Boolean onlyCritical,
-    @Schema(values = {"json", "slack", "mattermost", "teams"}) @Nullable String format,
+    @Schema(values = {"json", "slack", "mattermost", "teams", "lines", "otlp", "splunk", "elastic"})
+        @Nullable String format,
     @Nullable String smtp,
     @Schema(values = {"starttls", "implicit", "none"}) @Nullable String tls,
     @Nullable String from,

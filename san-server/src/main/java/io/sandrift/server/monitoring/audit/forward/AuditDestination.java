@@ -30,6 +30,6 @@ interface AuditDestination {
 
   @Nullable Instant lastDelivered();
 
-  /** The number of entries that were rotated away before it got them. */
+  /** The number of entries that it will never get. */
   long lost();
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.audit.forward;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
@@ -161,9 +162,7 @@ public final class AuditForwarding implements AutoCloseable {
             run(
                 "audit-forward",
                 new ChannelDestination(
-                    channel.name(),
-                    positionsOf(channel.id()),
-                    entries -> transport.forward(channel, entries))));
+                    channel.name(), trail, positionsOf(channel.id()), transportTo(channel))));
       }
     }
     for (String id : removed) {
@@ -188,6 +187,21 @@ public final class AuditForwarding implements AutoCloseable {
                               this::copy,
                               clock)));
     }
+  }
+
+  private ChannelDestination.Transport transportTo(Channel channel) {
+    return new ChannelDestination.Transport() {
+      @Override
+      public void send(List<JsonNode> entries, Supplier<List<JsonNode>> later)
+          throws DeliveryException {
+        transport.forward(channel, entries, later);
+      }
+
+      @Override
+      public void test() throws DeliveryException {
+        transport.forwardTest(channel, clock.instant());
+      }
+    };
   }
 
   private Running run(String threadName, AuditDestination destination) {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * expects heartbeats, or a receiver of the audit log.
  *
  * @param destination what may be shown: the recipients, or a URL's scheme and host
- * @param sealedSecret the URL, or the mail server's password, encrypted; empty if there is none
+ * @param sealedSecret the URL and its headers, or the mail server's password, encrypted; empty if
+ *     there is none
  * @param authority PEM certificates that are trusted instead of the system's; may be empty
  * @param label names the cluster in messages
  * @param everySeconds the interval of a heartbeat; otherwise 0
@@ -44,14 +45,31 @@ public record Channel(
     public boolean isForAudit() {
       return this == SYSLOG || this == AUDIT_WEBHOOK;
     }
+
+    /** The formats that such a channel may have. */
+    public List<Format> formats() {
+      return switch (this) {
+        case MAIL, HEARTBEAT -> List.of(Format.JSON);
+        case WEBHOOK -> List.of(Format.JSON, Format.SLACK, Format.MATTERMOST, Format.TEAMS);
+        case SYSLOG -> List.of(Format.JSON, Format.LINES);
+        case AUDIT_WEBHOOK ->
+            List.of(Format.JSON, Format.LINES, Format.OTLP, Format.SPLUNK, Format.ELASTIC);
+      };
+    }
   }
 
-  /** The body that a webhook expects. */
+  /** What a webhook or a syslog receiver expects. */
   public enum Format {
+    /** The server's own. For syslog, each message follows its length. */
     JSON,
     SLACK,
     MATTERMOST,
-    TEAMS
+    TEAMS,
+    /** One entry, or one syslog message, on each line. */
+    LINES,
+    OTLP,
+    SPLUNK,
+    ELASTIC
   }
 
   /** How the connection to a mail server is encrypted. */

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -32,21 +31,35 @@ public record ChannelTransport(
     } else if (channel.kind().isForAudit()) {
       // The only notification that such a channel gets is a test.
       Instant at = Instant.ofEpochMilli(Objects.requireNonNull(delivery.message()).atMillis());
-      forward(channel, List.of(AuditMessages.test(channel, at, sender)), secret);
+      forward(channel, testEntries(channel, at), List::of, secret);
     } else {
       new Webhook(secret).call(channel, delivery.message(), this);
     }
   }
 
-  /** Sends entries of this server's audit log, and returns once the receiver has them all. */
-  public void forward(Channel channel, List<JsonNode> entries, String secret)
+  /** Harmless entries that every working receiver of the audit log takes. */
+  public List<JsonNode> testEntries(Channel channel, Instant at) {
+    return AuditMessages.test(channel, at, sender);
+  }
+
+  /**
+   * Sends entries of this server's audit log, and returns once the receiver has them all.
+   *
+   * @param later gives further entries, which are sent too; only syslog asks for them, while it
+   *     holds its connection open
+   */
+  public void forward(
+      Channel channel, List<JsonNode> entries, Supplier<List<JsonNode>> later, String secret)
       throws DeliveryException {
     if (channel.kind() == Channel.Kind.SYSLOG) {
       new Syslog(channel.destination())
-          .send(AuditMessages.syslog(channel, entries, sender), channel.authority(), timeout);
+          .send(
+              AuditMessages.syslog(channel, entries, sender),
+              () -> AuditMessages.syslog(channel, later.get(), sender),
+              channel.authority(),
+              Syslog.Timing.of(timeout));
     } else {
-      byte[] body = AuditMessages.webhook(channel, entries, sender);
-      new Webhook(secret).call(channel, UUID.nameUUIDFromBytes(body).toString(), body, this);
+      new Webhook(secret).forward(channel, entries, this);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.sandrift.server.monitoring.notify.transport;
 
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
@@ -13,8 +14,30 @@ import javax.net.ssl.SSLException;
  * secret.
  */
 public final class DeliveryException extends Exception {
+
+  /** What may have caused the failure. */
+  public enum Suspect {
+    /** The receiver, or the network. Another message would have failed too. */
+    RECEIVER,
+    /** The message's length or words, unless the receiver refuses every message. */
+    CONTENT,
+    /** The receiver has failed without a reason, as some do for a message that they can't take. */
+    EITHER
+  }
+
+  private final Suspect suspect;
+
   public DeliveryException(String message) {
+    this(message, Suspect.RECEIVER);
+  }
+
+  public DeliveryException(String message, Suspect suspect) {
     super(ControlCharacters.escapeLine(Words.shortened(message, 400)));
+    this.suspect = suspect;
+  }
+
+  public Suspect suspect() {
+    return suspect;
   }
 
   /** Explains a failure of the network or of TLS. */
@@ -49,6 +72,8 @@ public final class DeliveryException extends Exception {
                 + place
                 + cause
                 + "; check the port and the kind of TLS"
-            : place + " can't be reached" + cause + "; check the address, and the firewall");
+            : place + " can't be reached" + cause + "; check the address, and the firewall",
+        // A receiver may break the connection when a message is too long.
+        failure instanceof ConnectException ? Suspect.RECEIVER : Suspect.EITHER);
   }
 }

@@ -39,6 +39,8 @@ final class WebhookBody {
       case MATTERMOST ->
           body.put("text", "```\n" + whole.replace('`', '\'').replace('<', '‹') + "\n```");
       case TEAMS -> card(body, text);
+      case LINES, OTLP, SPLUNK, ELASTIC ->
+          throw new IllegalArgumentException(channel.format() + " is no format of notifications");
     };
   }
 

@@ -14,6 +14,7 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.monitoring.notify.transport.DeliveryException;
+import io.sandrift.server.monitoring.notify.transport.DeliveryException.Suspect;
 import io.sandrift.volume.api.audit.AuditStatusView.State;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,9 +22,13 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A sender with real files, and a receiver in memory. */
 class ChannelForwardingTest {
@@ -33,6 +38,10 @@ class ChannelForwardingTest {
   @TempDir private Path directory;
   private final List<JsonNode> received = new ArrayList<>();
   private int acceptedEntries = Integer.MAX_VALUE;
+  private Predicate<JsonNode> isRefused = entry -> false;
+  private Suspect suspect = Suspect.CONTENT;
+  private Runnable beforeTest = () -> {};
+  private OpenConnection whileOpen = later -> {};
   private int attempts;
   private AuditTrail trail;
   private AuditSender sender;
@@ -47,7 +56,7 @@ class ChannelForwardingTest {
     sender =
         new AuditSender(
             trail,
-            new ChannelDestination("siem", positions(), this::receive),
+            new ChannelDestination("siem", trail, positions(), new Receiver()),
             InstantSource.fixed(NOON));
   }
 
@@ -55,12 +64,36 @@ class ChannelForwardingTest {
     return directory.resolve("sent/siem.json");
   }
 
-  private void receive(List<JsonNode> entries) throws DeliveryException {
-    attempts++;
-    if (entries.size() > acceptedEntries) {
-      throw new DeliveryException("it is down");
+  private final class Receiver implements ChannelDestination.Transport {
+    @Override
+    public void send(List<JsonNode> entries, Supplier<List<JsonNode>> later)
+        throws DeliveryException {
+      attempts++;
+      if (entries.size() > acceptedEntries) {
+        throw new DeliveryException("it is down");
+      }
+      if (entries.stream().anyMatch(isRefused)) {
+        throw new DeliveryException("it refuses", suspect);
+      }
+      received.addAll(entries);
+      whileOpen.open(later);
     }
-    received.addAll(entries);
+
+    @Override
+    public void test() throws DeliveryException {
+      beforeTest.run();
+      if (isRefused.test(change(0))) {
+        throw new DeliveryException("it refuses the test", suspect);
+      }
+    }
+  }
+
+  private interface OpenConnection {
+    void open(Supplier<List<JsonNode>> later) throws DeliveryException;
+  }
+
+  private void recordLong(int number) {
+    trail.record(change(number).put("body", "x".repeat(5000)));
   }
 
   private List<AlertType> alerts() {
@@ -251,5 +284,139 @@ class ChannelForwardingTest {
     drain(sender);
 
     assertThat(field(received, "number")).containsExactly(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CONTENT", "EITHER"})
+  void anEntryThatIsTooLongArrivesShortened(Suspect answer) {
+    suspect = answer;
+    isRefused = entry -> entry.toString().length() > 2000;
+    record(trail, 1, 3);
+    recordLong(4);
+    record(trail, 5, 7);
+
+    drain(sender);
+
+    assertThat(field(received, "number")).isEqualTo(range(1, 7));
+    assertThat(field(received, "shortened")).containsExactly(0, 0, 0, 1, 0, 0, 0);
+    assertThat(sender.progress().lost()).isZero();
+  }
+
+  @Test
+  void anEntryThatIsRefusedEvenShortenedIsCounted() {
+    isRefused = entry -> entry.path("number").asInt() == 2;
+    record(trail, 1, 3);
+
+    drain(sender);
+
+    assertThat(field(received, "number")).containsExactly(1, 3);
+    assertThat(sender.progress().lost()).isOne();
+  }
+
+  @Test
+  void aReceiverThatRefusesEverythingCostsNoEntry() {
+    isRefused = entry -> true;
+    record(trail, 1, 3);
+    range(1, 20).forEach(any -> sender.runNow());
+    isRefused = entry -> false;
+
+    drain(sender);
+
+    assertThat(field(received, "number")).isEqualTo(range(1, 3));
+    assertThat(sender.progress().lost()).isZero();
+  }
+
+  @Test
+  void aReceiverThatReturnsJustBeforeTheTestGetsTheWholeEntry() {
+    isRefused = entry -> true;
+    beforeTest = () -> isRefused = entry -> false;
+    recordLong(1);
+
+    drain(sender);
+
+    assertThat(field(received, "shortened")).containsExactly(0);
+  }
+
+  @Test
+  void aReceiverThatFailsJustAfterTheTestCostsNoEntry() {
+    isRefused = entry -> entry.path("number").asInt() == 1;
+    beforeTest = () -> beforeTest = () -> isRefused = entry -> true;
+    record(trail, 1, 1);
+
+    sender.run();
+
+    assertThat(sender.progress().waiting()).isOne();
+    assertThat(sender.progress().lost()).isZero();
+  }
+
+  @Test
+  void aFewUnexplainedFailuresShortenNothing() {
+    suspect = Suspect.EITHER;
+    isRefused = entry -> entry.toString().length() > 2000;
+    recordLong(1);
+
+    range(2, ChannelDestination.PERSISTENT_FAILURES).forEach(any -> sender.runNow());
+
+    assertThat(received).isEmpty();
+  }
+
+  @Test
+  void entriesThatJoinAnOpenConnectionAreSentOnce() {
+    record(trail, 1, 1);
+    whileOpen =
+        later -> {
+          whileOpen = none -> {};
+          for (int number : range(2, 3)) {
+            record(trail, number, number);
+            received.addAll(later.get());
+          }
+        };
+    sender.run();
+    assertThat(received).hasSize(3);
+
+    drain(sender);
+
+    assertThat(field(received, "number")).isEqualTo(range(1, 3));
+  }
+
+  @Test
+  void allEntriesOfAnUnconfirmedConnectionAreRepeated() {
+    record(trail, 1, 1);
+    whileOpen =
+        later -> {
+          whileOpen = none -> {};
+          record(trail, 2, 2);
+          received.addAll(later.get());
+          throw new DeliveryException("it closed early");
+        };
+
+    drain(sender);
+
+    assertThat(field(received, "number")).containsExactly(1, 2, 1, 2);
+  }
+
+  @Test
+  void entriesThatAreRotatedAwayBeforeTheFirstDeliveryAreCounted() throws IOException {
+    acceptedEntries = 0;
+    record(trail, 1, 1);
+    sender.run();
+    start();
+    record(trail, 2, 300);
+    acceptedEntries = Integer.MAX_VALUE;
+
+    drain(sender);
+
+    assertThat(sender.progress().lost()).isPositive().isEqualTo(300 - received.size());
+  }
+
+  @Test
+  void aDamagedEntryWithinABatchIsCounted() throws IOException {
+    record(trail, 1, 3);
+    Path log = directory.resolve("audit.jsonl");
+    Files.writeString(log, Files.readString(log).replace("{\"sequence\":2", "damage"));
+
+    drain(sender);
+
+    assertThat(sender.progress().lost()).isOne();
   }
 }

@@ -46,6 +46,10 @@ class SyslogTest {
     listener.close();
   }
 
+  private void send(byte[] frames, Duration timeout) throws DeliveryException {
+    syslog.send(frames, () -> new byte[0], "", new Syslog.Timing(timeout, SHORT, timeout));
+  }
+
   private void receive(Receiver receiver) {
     new Thread(
             new FutureTask<>(
@@ -63,7 +67,7 @@ class SyslogTest {
     AtomicReference<byte[]> read = new AtomicReference<>();
     receive(socket -> read.set(socket.getInputStream().readAllBytes()));
 
-    syslog.send(FRAME, "", TIMEOUT);
+    send(FRAME, TIMEOUT);
 
     assertThat(read.get()).isEqualTo(FRAME);
   }
@@ -78,9 +82,47 @@ class SyslogTest {
           ended.countDown();
         });
 
-    assertThatThrownBy(() -> syslog.send(FRAME, "", TIMEOUT))
+    assertThatThrownBy(() -> send(FRAME, TIMEOUT))
         .hasMessageContaining("closed the connection early");
     ended.await();
+  }
+
+  @Test
+  void aProxyThatStopsTryingAfterAWhileHasNotConfirmed() {
+    receive(
+        socket -> {
+          socket.setSoTimeout(600);
+          socket.getInputStream().readAllBytes();
+        });
+
+    assertThatThrownBy(() -> syslog.send(FRAME, () -> new byte[0], "", Syslog.Timing.of(TIMEOUT)))
+        .hasMessageContaining("closed the connection early");
+  }
+
+  @Test
+  void aCloseLongAfterOursIsNoReplyToIt() {
+    receive(
+        socket -> {
+          socket.getInputStream().readAllBytes();
+          listener.setSoTimeout(10_000);
+          listener.accept().close();
+        });
+
+    assertThatThrownBy(
+            () ->
+                syslog.send(FRAME, () -> new byte[0], "", new Syslog.Timing(TIMEOUT, SHORT, SHORT)))
+        .hasMessageContaining("any proxy before it");
+  }
+
+  @Test
+  void laterFramesUseTheOpenConnection() {
+    AtomicReference<byte[]> read = new AtomicReference<>();
+    receive(socket -> read.set(socket.getInputStream().readNBytes(2 * FRAME.length)));
+
+    assertThatThrownBy(() -> syslog.send(FRAME, () -> FRAME, "", Syslog.Timing.of(TIMEOUT)))
+        .isInstanceOf(DeliveryException.class);
+
+    assertThat(read.get()).asString(StandardCharsets.US_ASCII).isEqualTo("2 hi2 hi");
   }
 
   @Test
@@ -91,13 +133,13 @@ class SyslogTest {
           socket.setSoLinger(true, 0);
         });
 
-    assertThatThrownBy(() -> syslog.send(FRAME, "", TIMEOUT)).hasMessageContaining("reset");
+    assertThatThrownBy(() -> send(FRAME, TIMEOUT)).hasMessageContaining("reset");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {4, 32 << 20})
   void aReceiverThatDoesNotReadTimesOut(int bytes) {
-    assertThatThrownBy(() -> syslog.send(new byte[bytes], "", SHORT))
+    assertThatThrownBy(() -> send(new byte[bytes], SHORT))
         .hasMessageContaining("doesn't answer in time");
   }
 
@@ -113,21 +155,27 @@ class SyslogTest {
     assertThatThrownBy(() -> new Syslog(typed)).hasMessageContaining("tls://HOST[:PORT]");
   }
 
-  @Test
-  void aMessageIsOneLineOfAsciiAfterItsLength() {
+  private static String frame(Channel.Format format, JsonNode entry) {
     Channel channel =
         new Channel(
-            "siem",
-            Instant.EPOCH,
-            Channel.Kind.SYSLOG,
-            "",
-            "",
-            "",
-            "lab",
-            false,
-            Channel.Format.JSON,
-            0,
-            null);
+            "siem", Instant.EPOCH, Channel.Kind.SYSLOG, "", "", "", "lab", false, format, 0, null);
+    return new String(
+        AuditMessages.syslog(channel, List.of(entry), new ServerId("a")),
+        StandardCharsets.US_ASCII);
+  }
+
+  @Test
+  void anEntryThatAReceiverWouldCutOffIsShortened() {
+    JsonNode entry =
+        AuditJson.parse("{\"body\":\"" + "x".repeat(AuditMessages.MAX_SYSLOG_ENTRY_BYTES) + "\"}");
+
+    assertThat(frame(Channel.Format.JSON, entry))
+        .hasSizeLessThan(2000)
+        .endsWith("\"shortened\":true}\n");
+  }
+
+  @Test
+  void aMessageIsOneLineOfAsciiWithOrWithoutItsLength() {
     JsonNode entry =
         AuditJson.parse(
             """
@@ -136,10 +184,10 @@ class SyslogTest {
         """
         <108>1 2026-11-21T12:00:00.123456Z a sandrift - logins - \
         {"label":"lab","sender":"a","sequence":7,"series":"logins",\
-        "at":"2026-11-21T12:00:00.123456789Z","kind":"login","user":"\\u00FC\\n"}""";
+        "at":"2026-11-21T12:00:00.123456789Z","kind":"login","user":"\\u00FC\\n"}
+        """;
 
-    assertThat(AuditMessages.syslog(channel, List.of(entry), new ServerId("a")))
-        .asString(StandardCharsets.US_ASCII)
-        .isEqualTo(message.length() + " " + message);
+    assertThat(frame(Channel.Format.JSON, entry)).isEqualTo(message.length() + " " + message);
+    assertThat(frame(Channel.Format.LINES, entry)).isEqualTo(message);
   }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "Show how far each running server has copied and forwarded its audit log.",
       "",
-      "LOST counts the entries that were rotated away before a channel got them."
+      "LOST counts the entries that a channel will never get: rotated away, damaged, or refused by it."
     },
     footer = {"  sandrift audit status", "  sandrift audit status -o json"})
 final class AuditStatusCommand implements Runnable {

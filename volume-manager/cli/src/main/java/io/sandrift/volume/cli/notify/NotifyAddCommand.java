@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Add a channel: mail, a webhook, a heartbeat, or a receiver of the audit log.",
       "",
-      "Mail and webhooks get one message when alerts open, and one when they end. A receiver of the audit log gets every entry. URLs and passwords are stored encrypted, and never shown again."
+      "Mail and webhooks get one message when alerts open, and one when they end. A receiver of the audit log gets every entry. URLs, headers and passwords are stored encrypted, and never shown again."
     },
     exitCodeList = "4:there is a channel of that name, or a server has not been upgraded",
     footer = {
@@ -37,7 +37,9 @@ import picocli.CommandLine.Parameters;
       "      --smtp smtp.example.com:587 --user san --password-file smtp.password",
       "  sandrift notify add chat --webhook slack.url --format slack",
       "  sandrift notify add alive --heartbeat https://monitor.example.com/ping/4f2a --every 1m",
-      "  sandrift notify add siem --syslog tls://logs.example.com:6514 --ca-file logs-ca.pem"
+      "  sandrift notify add siem --syslog tls://logs.example.com:6514 --ca-file logs-ca.pem",
+      "  sandrift notify add logs --audit-webhook https://logs.example.com:4318/v1/logs \\",
+      "      --format otlp --header-file logs.headers"
     })
 final class NotifyAddCommand implements Runnable {
 
@@ -55,8 +57,8 @@ final class NotifyAddCommand implements Runnable {
                   "--only-critical"),
           "webhook", List.of("--format", "--label", "--only-critical"),
           "heartbeat", List.of("--every"),
-          "syslog", List.of("--label"),
-          "audit-webhook", List.of("--label"));
+          "syslog", List.of("--format", "--label"),
+          "audit-webhook", List.of("--format", "--header-file", "--label"));
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the channel.")
   private String name = "";
@@ -106,7 +108,7 @@ final class NotifyAddCommand implements Runnable {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "json, slack, mattermost or teams (default: json, unless the URL is Slack's or Teams').")
+          "json, or for --webhook slack, mattermost or teams; for --syslog lines; for --audit-webhook lines, otlp, splunk or elastic (default: json, or what the URL suggests).")
   private @Nullable String format;
 
   @Option(
@@ -133,6 +135,13 @@ final class NotifyAddCommand implements Runnable {
       paramLabel = "URL|FILE",
       description = "Post the audit log to this URL, or to the one in this file.")
   private @Nullable String auditWebhook;
+
+  @Option(
+      names = "--header-file",
+      paramLabel = "FILE",
+      description =
+          "Holds secret headers for --audit-webhook, as lines NAME: VALUE; - is standard input.")
+  private @Nullable Path headerFile;
 
   @Option(names = "--only-critical", description = "Leave out warnings.")
   private boolean onlyCritical;
@@ -188,6 +197,18 @@ final class NotifyAddCommand implements Runnable {
     return kind;
   }
 
+  private Optional<String> headers() throws IOException {
+    if (headerFile == null) {
+      return Optional.empty();
+    }
+    SecretFile.requirePrivate(headerFile);
+    String lines = TextFile.read(headerFile);
+    if (lines.isBlank()) {
+      throw new IOException(headerFile + " has no header");
+    }
+    return Optional.of(lines);
+  }
+
   private ChannelRequest body(String kind) throws IOException {
     String url = webhook != null ? webhook : heartbeat != null ? heartbeat : auditWebhook;
     return new ChannelRequest(
@@ -198,6 +219,7 @@ final class NotifyAddCommand implements Runnable {
         onlyCritical ? Optional.of(true) : Optional.empty(),
         Optional.ofNullable(
             url == null || url.contains("://") ? url : SecretFile.token(Path.of(url))),
+        headers(),
         format,
         Optional.ofNullable(every).map(text -> NotifyCommand.seconds("--every", text)),
         Optional.ofNullable(syslog),

@@ -18,6 +18,15 @@ const KINDS = {
   "audit-webhook": "Audit log to a webhook",
 };
 const FORMATS = { "": "By its URL, or plain JSON", json: "Plain JSON", slack: "Slack", mattermost: "Mattermost", teams: "Teams" };
+const SYSLOG_FORMATS = { "": "Each message after its length", lines: "One message on each line" };
+const AUDIT_FORMATS = {
+  "": "By its URL, or batches of JSON",
+  otlp: "OpenTelemetry, also for Loki and Datadog",
+  splunk: "Splunk",
+  elastic: "Elasticsearch or OpenSearch",
+  lines: "One entry on each line",
+  json: "Batches of JSON",
+};
 const TLS = { "": "By the port", starttls: "STARTTLS", implicit: "Implicit TLS", none: "None" };
 const INTERVALS = { 30: "30 seconds", 60: "1 minute", 300: "5 minutes", 3600: "1 hour" };
 const HOURS = { 1: "1 hour", 2: "2 hours", 8: "8 hours", 24: "1 day", 168: "1 week", 720: "30 days" };
@@ -44,20 +53,39 @@ const channelFields = () => [
   textField("secretUrl", "URL", { hint: "Only its host is shown again.", ...only("webhook", "heartbeat", "audit-webhook") }),
   textField("address", "Receiver", { hint: "For example tls://logs.example.com:6514. tcp:// isn't encrypted.", ...only("syslog") }),
   choiceField("format", "Format", FORMATS, only("webhook")),
+  choiceField("syslogFormat", "Format", SYSLOG_FORMATS, only("syslog")),
+  choiceField("auditFormat", "Format", AUDIT_FORMATS, only("audit-webhook")),
+  textField("secretHeaders", "Headers", {
+    type: "lines",
+    isOptional: true,
+    hint: "One on each line, for example Authorization: Splunk TOKEN. They aren't shown again.",
+    ...only("audit-webhook"),
+  }),
   choiceField("every", "Every", INTERVALS, { value: 60, ...only("heartbeat") }),
   textField("label", "This cluster's name", { isOptional: true, placeholder: "Sandrift", ...only("mail", "webhook", ...AUDIT_KINDS) }),
   checkField("onlyCritical", "Only critical alerts", only("mail", "webhook")),
 ];
 
-function channelPlan({ to, every, ...values }) {
-  const { name, kind, from, smtp, tls, user, password, secretUrl, address, format, label, onlyCritical } = values;
+function channelPlan({ to, every, syslogFormat, auditFormat, ...values }) {
+  const { name, kind, from, smtp, tls, user, password, secretUrl, secretHeaders, address, label, onlyCritical } = values;
+  const format = values.format ?? syslogFormat ?? auditFormat;
   const recipients = to?.split(/[\s,]+/).filter(Boolean);
   const flags = { [kind]: recipients?.join(",") ?? address ?? "-", from, smtp, tls, user, "password-file": password && "-", format };
   return {
-    notes: [NOTES[kind], (secretUrl || password) && `The command reads the ${password ? "password" : "URL"} from standard input.`],
-    command: ["notify", "add", name, flags, { every: every && `${every}s`, label, "only-critical": onlyCritical }],
+    notes: [
+      NOTES[kind],
+      (secretUrl || password) && `The command reads the ${password ? "password" : "URL"} from standard input.`,
+      secretHeaders && `It reads the headers from the file ${name}.headers.`,
+    ],
+    command: [
+      "notify",
+      "add",
+      name,
+      flags,
+      { "header-file": secretHeaders && `${name}.headers`, every: every && `${every}s`, label, "only-critical": onlyCritical },
+    ],
     async run() {
-      await send("POST", CHANNELS, given({ ...values, to: recipients, everySeconds: Number(every) }));
+      await send("POST", CHANNELS, given({ ...values, format, to: recipients, everySeconds: Number(every) }));
       return { text: `Channel ${name} is added.`, notes: ["Test it, to see that messages arrive."] };
     },
   };
