@@ -52,7 +52,7 @@ class AuditIT {
       Set.of(
           """
           disks:name ensemble:name notifications:from notifications:name recovery:from users:name
-          sso:deviceClientId sso:secretMethod
+          notifications:secretHeaders sso:deviceClientId sso:secretMethod
           sso:claim sso:clientId sso:clientSecret sso:ids sso:issuer sso:redirects sso:scopes
           accessKeyId add alert asOf authority backup burst cacheMode channel diskClass
           encryptionSecret endpoint every fingerprint host id immutableFor initiator initiators
