@@ -86,6 +86,7 @@ public record DiskGrowth(DiskPrograms tools, BootFiles files) {
     bytes = (bytes / MIB - 1) * MIB;
     if (bytes > partition.sizeBytes()) {
       String number = partition.attribute("partition");
+      requireInTable(drive, number, startBytes / sectorBytes, table);
       // A logical partition can't reach beyond the extended one that contains it.
       Matcher extended = EXTENDED_PARTITION.matcher(table);
       if (Integer.parseInt(number) > MBR_PRIMARY_PARTITIONS && extended.find()) {
@@ -96,6 +97,20 @@ public record DiskGrowth(DiskPrograms tools, BootFiles files) {
       }
       resize(drive, number, bytes / sectorBytes);
       tools.run("partx", "--update", "--nr", number, drive.device());
+    }
+  }
+
+  /**
+   * Deleting a logical partition renumbers the later ones in the table, but not in the kernel while
+   * they are in use. sfdisk would then resize another partition, or make a new one.
+   */
+  private static void requireInTable(
+      DeviceStack.Layer drive, String number, long startSector, String table) {
+    if (!Pattern.compile("\\D" + number + " : start= *" + startSector + ",").matcher(table).find()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "the table of %s has changed since Linux read its partition %s; restart the machine, then repeat"
+              .formatted(drive.device(), number));
     }
   }
 
