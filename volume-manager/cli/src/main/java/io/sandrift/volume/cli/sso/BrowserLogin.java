@@ -43,7 +43,8 @@ record BrowserLogin(AdminClient server, int port, Consumer<URI> browser, Consume
     URI page = URI.create(begun.url());
     String state = RedirectListener.query(page).getOrDefault("state", "");
     Map<String, String> answer;
-    try (RedirectListener listener = new RedirectListener(port, state)) {
+    try (RedirectListener listener =
+        new RedirectListener(RedirectListener.localhost(), port, state)) {
       notes.accept("Sign in at " + page.toASCIIString());
       notes.accept(
           "If your browser is on another machine, first run there: ssh -N -L %d:127.0.0.1:%d THIS-MACHINE"

@@ -8,11 +8,14 @@ import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -22,28 +25,48 @@ import java.util.concurrent.TimeUnit;
 /**
  * Waits on loopback for the browser that the provider sends back. Any page or local user can send a
  * request here, so only one with the sign-in's state counts.
+ *
+ * <p>It holds the port at every address of {@code localhost}. Another user who listened at one
+ * could send the browser on to a sign-in of their own, and would get this person's token.
  */
 final class RedirectListener implements AutoCloseable {
-  private final HttpServer http;
+  private final List<HttpServer> servers = new ArrayList<>();
   private final String state;
   private final BlockingQueue<Map<String, String>> answers = new ArrayBlockingQueue<>(1);
 
   /**
-   * @throws CommandFailure if the port is in use
+   * @param hosts IP addresses; see {@link #localhost}
+   * @throws CommandFailure if the port is in use at one of them
    */
-  RedirectListener(int port, String state) {
+  RedirectListener(List<String> hosts, int port, String state) {
     this.state = state;
     try {
-      http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
+      for (String host : hosts) {
+        HttpServer http = HttpServer.create(new InetSocketAddress(host, port), 0);
+        servers.add(http);
+        http.createContext(LoopbackRedirect.PATH, this::handle);
+        http.start();
+      }
     } catch (IOException e) {
+      close();
       throw new CommandFailure(
           ExitCode.FAILURE,
           "can't wait for the browser on port %d (%s); end any other 'sandrift login', or give a --port that the provider allows"
               .formatted(port, e.getMessage()),
           e);
     }
-    http.createContext(LoopbackRedirect.PATH, this::handle);
-    http.start();
+  }
+
+  /** The addresses at which a browser tries {@code localhost} on this machine. */
+  static List<String> localhost() {
+    try {
+      return NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) == null
+          ? List.of("127.0.0.1")
+          : List.of("127.0.0.1", "::1");
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.FAILURE, "can't list this machine's addresses (" + e.getMessage() + ")", e);
+    }
   }
 
   /** Returns the fields of the provider's answer. */
@@ -92,6 +115,6 @@ final class RedirectListener implements AutoCloseable {
 
   @Override
   public void close() {
-    http.stop(0);
+    servers.forEach(http -> http.stop(0));
   }
 }

@@ -93,6 +93,15 @@ class BrowserLoginTest {
     assertThatThrownBy(login::signIn).hasMessageContaining("--port");
   }
 
+  /** The tests run without IPv6, so another address of loopback stands for ::1. */
+  @Test
+  void aPortInUseAtOneOfLocalhostsAddressesIsRefused() {
+    List<String> hosts = List.of("127.0.0.2", "127.0.0.1");
+
+    assertThatThrownBy(() -> new RedirectListener(hosts, http.getAddress().getPort(), "ours"))
+        .hasMessageContaining("--port");
+  }
+
   @Test
   void pollingContinuesThroughAnOutage() {
     refusals.addAll(
