@@ -35,6 +35,12 @@ final class ChannelDestination implements AuditDestination {
   /** After so many failures in a row, an entry may be the cause of an unexplained one. */
   static final int PERSISTENT_FAILURES = 8;
 
+  /**
+   * After so many skipped entries in a row, the channel counts as failing until one arrives. That
+   * opens an alert, and slows the skipping while somebody repairs the receiver.
+   */
+  static final int MAX_SKIPPED_IN_A_ROW = 3;
+
   /** The way to the receiver. Each method returns once the receiver has the entries. */
   interface Transport {
 
@@ -58,6 +64,7 @@ final class ChannelDestination implements AuditDestination {
   private volatile Sent sent;
   private boolean isStored = true;
   private long failures;
+  private long skippedInARow;
 
   ChannelDestination(String name, AuditTrail trail, Path file, Transport transport) {
     this.trail = trail;
@@ -104,6 +111,11 @@ final class ChannelDestination implements AuditDestination {
     } finally {
       store();
     }
+    if (skippedInARow >= MAX_SKIPPED_IN_A_ROW) {
+      throw new DeliveryException(
+          "the receiver takes a test, but has refused the latest %d entries, which are lost; check its log"
+              .formatted(skippedInARow));
+    }
   }
 
   private void deliver(List<AuditBatch> batches, Instant readAt) throws DeliveryException {
@@ -113,10 +125,13 @@ final class ChannelDestination implements AuditDestination {
       // A receiver that has just failed may be too slow for more.
       transport.send(entries, failures == 0 ? () -> readLater(all) : List::of);
       advance(all, 0, readAt);
+      skippedInARow = 0;
     } catch (DeliveryException e) {
       failures++;
       RefusedEntries refused = new RefusedEntries(name, transport, failures >= PERSISTENT_FAILURES);
-      advance(batches, refused.deliver(entries, e), readAt);
+      long skipped = refused.deliver(entries, e);
+      advance(batches, skipped, readAt);
+      skippedInARow = skipped == entries.size() ? skippedInARow + skipped : 0;
     }
     failures = 0;
   }

@@ -314,6 +314,24 @@ class ChannelForwardingTest {
   }
 
   @Test
+  void aReceiverThatTakesOnlyTestsIsAnAlertUntilAnEntryArrives() {
+    isRefused = entry -> entry.has("sequence");
+    for (int number : range(1, ChannelDestination.MAX_SKIPPED_IN_A_ROW)) {
+      record(trail, number, number);
+      sender.runNow();
+    }
+    sender.runNow();
+    assertThat(alerts()).containsExactly(AlertType.AUDIT_FORWARDING_FAILING);
+
+    isRefused = entry -> false;
+    record(trail, 10, 10);
+    drain(sender);
+
+    assertThat(alerts()).isEmpty();
+    assertThat(sender.progress().lost()).isEqualTo(ChannelDestination.MAX_SKIPPED_IN_A_ROW);
+  }
+
+  @Test
   void aReceiverThatRefusesEverythingCostsNoEntry() {
     isRefused = entry -> true;
     record(trail, 1, 3);
