@@ -106,7 +106,9 @@ public record DiskGrowth(DiskPrograms tools, BootFiles files) {
    */
   private static void requireInTable(
       DeviceStack.Layer drive, String number, long startSector, String table) {
-    if (!Pattern.compile("\\D" + number + " : start= *" + startSector + ",").matcher(table).find()) {
+    if (!Pattern.compile("\\D" + number + " : start= *" + startSector + ",")
+        .matcher(table)
+        .find()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
           "the table of %s has changed since Linux read its partition %s; restart the machine, then repeat"
